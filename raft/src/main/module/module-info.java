@@ -36,6 +36,7 @@ module io.balsa.raft {
             io.balsa.cap,
             io.balsa.statemachine;
     exports io.balsa.raft.client.engine to
+            io.balsa.cap,
             io.balsa.statemachine;
     exports io.balsa.raft.files to
             io.balsa.discovery,
@@ -46,6 +47,7 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.heap to
             io.balsa.lock,
+            io.balsa.spring,
             io.balsa.statemachine;
     exports io.balsa.raft.logging to
             io.balsa.backends,

@@ -12,6 +12,8 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.client.engine.MemberPoller;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
@@ -36,7 +38,7 @@ import java.util.concurrent.CompletionException;
 /**
  * Reads and writes maps and services with the strategy {@code ap} at the nodes of a cluster, for example those of {@code balsa serve}. One
  * node that can be reached is enough, also without a quorum. The client asks the nodes in their order, and stays with the first that
- * answers.
+ * answers. It also learns the other members, and asks them after those that it was given.
  *
  * <p>Futures fail with a {@link io.balsa.raft.client.RequestException}: {@link NotAppliedException} if the request changed nothing, {@link
  * OutcomeUnknownException} if that is unknown; then the request may be repeated. An {@link AccessDeniedException} says that the user has no
@@ -65,18 +67,26 @@ public final class CapClient implements AutoCloseable {
      * @param closeNodes called by {@link #close}
      */
     CapClient(List<? extends RaftService> nodes, Duration requestTimeout, Runnable closeNodes) {
-        RaftClient.Builder builder = RaftClient.builder().name("cap").executor(Runnable::run);
-        for (int i = 0; i < nodes.size(); i++) {
-            builder.service("node " + (i + 1), nodes.get(i));
-        }
-        this.client = builder.build();
-        this.roundTimeout = requestTimeout.multipliedBy(2).plus(SLACK).multipliedBy(nodes.size());
+        this(servedBy(nodes), nodes.size(), requestTimeout, closeNodes);
+    }
+
+    private CapClient(RaftClient.Builder nodes, int maxNodes, Duration requestTimeout, Runnable closeNodes) {
+        this.client = nodes.name("cap").executor(Runnable::run).build();
+        this.roundTimeout = requestTimeout.multipliedBy(2).plus(SLACK).multipliedBy(maxNodes);
         this.requestTimeout = requestTimeout;
         this.closeNodes = closeNodes;
     }
 
+    private static RaftClient.Builder servedBy(List<? extends RaftService> nodes) {
+        RaftClient.Builder builder = RaftClient.builder();
+        for (int i = 0; i < nodes.size(); i++) {
+            builder.service("node " + (i + 1), nodes.get(i));
+        }
+        return builder;
+    }
+
     /**
-     * Makes a client. It connects with the first request.
+     * Makes a client. It connects with the first request, or after 5 s to learn the members.
      *
      * @param addresses where nodes accept clients: {@code host:port}, separated by commas
      * @param requestTimeout how long a node may take to answer. To find a node that can be reached may take as long again
@@ -116,20 +126,21 @@ public final class CapClient implements AutoCloseable {
         Tls connections = Tls.open(tls);
         NetworkThreads threads = NetworkThreads.create("cap-client", 1);
         ClientCluster cluster = ClientCluster.of("", all, limits, connections, threads);
-        List<NettyRaftService> services = all.stream()
-                .map(address -> new NettyRaftService(address, cluster, limits, connections, credentials, threads))
-                .toList();
-        return new CapClient(services, requestTimeout, () -> {
-            services.forEach(NettyRaftService::close);
-            threads.close();
-        });
+        RaftClient.Builder nodes = RaftClient.builder()
+                .addresses(all.stream().map(HostAndPort::toString).toList())
+                .connector(address -> new NettyRaftService(
+                        HostAndPort.parse(address), cluster, limits, connections, credentials, threads));
+        CapClient connected =
+                new CapClient(nodes, all.size() + MemberPoller.MAX_MEMBERS, requestTimeout, threads::close);
+        Dispatcher.of(connected.client).followMembers(address -> cluster.identify(address, credentials.isPresent()));
+        return connected;
     }
 
     /** Ends the connections. Requests that wait fail. */
     @Override
     public void close() {
-        closeNodes.run();
         client.close();
+        closeNodes.run();
     }
 
     // ---- maps ------------------------------------------------------------------------------------------------------

@@ -19,11 +19,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A client of a {@link RaftGroup}, or of one group of {@link RaftGroups}, in a process that is no member. It finds the leader, and fails over.
- * Thread-safe.
+ * A client of a {@link RaftGroup}, or of one group of {@link RaftGroups}, in a process that is no member. It finds the leader, fails over,
+ * and follows membership changes. Thread-safe.
  *
  * <p>Futures complete on the executor of the builder, and fail with the exceptions of {@link io.balsa.raft.client}.
  */
@@ -35,10 +36,11 @@ public final class RaftGroupClient implements AutoCloseable {
     private final OpenParts parts;
 
     /** @param connections knows the addresses, and how to reach them */
-    RaftGroupClient(RaftClient.Builder connections, Duration requestTimeout, OpenParts parts) {
+    RaftGroupClient(RaftClient.Builder connections, GroupServers servers, Duration requestTimeout, OpenParts parts) {
         this.parts = parts;
         this.requestTimeout = requestTimeout;
         RaftClient client = parts.keep("connections", connections.build());
+        parts.keep("members", servers.add(client));
         session = new GroupSession(client, client, Optional.empty());
         parts.keep("commands", () -> session.drain(CLOSED, requestTimeout));
     }
@@ -144,7 +146,7 @@ public final class RaftGroupClient implements AutoCloseable {
         }
 
         /**
-         * Creates the client. It connects when it is first used, so the group need not run yet.
+         * Creates the client. It connects when it is first used, or after 5 s to learn the members. The group need not run yet.
          *
          * @throws io.balsa.raft.tls.TlsFileException if a file of the TLS options can't be used
          */
@@ -152,7 +154,7 @@ public final class RaftGroupClient implements AutoCloseable {
             return OpenParts.create("the client of " + addresses, parts -> {
                 String name = group.orElse(RaftGroup.Builder.ONLY_GROUP);
                 String cluster = group.isPresent() ? RaftGroups.Builder.CLUSTER_ID : RaftGroup.Builder.CLUSTER_ID;
-                return new RaftGroupClient(connect(cluster, false, parts).apply(name), requestTimeout, parts);
+                return connect(cluster, false, parts).apply(name, parts);
             });
         }
 
@@ -168,12 +170,12 @@ public final class RaftGroupClient implements AutoCloseable {
             }
             return OpenParts.create(
                     "the client of " + addresses,
-                    parts -> new RaftGroupsClient(
-                            connect(RaftGroups.Builder.CLUSTER_ID, true, parts), requestTimeout, parts));
+                    parts -> new RaftGroupsClient(connect(RaftGroups.Builder.CLUSTER_ID, true, parts), parts));
         }
 
-        /** Opens the threads, and returns the settings per group. Later changes of this builder do not affect them. */
-        private Function<String, RaftClient.Builder> connect(String defaultCluster, boolean isShared, OpenParts parts) {
+        /** Opens the threads, and returns what opens the client of a group. Later changes of this builder do not affect it. */
+        private BiFunction<String, OpenParts, RaftGroupClient> connect(
+                String defaultCluster, boolean isShared, OpenParts parts) {
             Tls opened = Tls.open(tls);
             String cluster = clusterId.orElse(defaultCluster);
             Executor completions = executor;
@@ -186,13 +188,16 @@ public final class RaftGroupClient implements AutoCloseable {
             if (isShared) {
                 links.shareAll();
             }
-            return name -> RaftClient.builder()
+            GroupServers servers = new GroupServers(links);
+            Duration timeout = requestTimeout;
+            Function<String, RaftClient.Builder> connections = name -> RaftClient.builder()
                     .addresses(addresses)
                     .moreAddresses(isShared ? links::hostsThatServed : List::of)
                     .connector(member -> links.to(member, name))
                     .batchOn(threads.taskLoop()::execute)
                     .timer(timer.shared())
                     .executor(completions);
+            return (name, own) -> new RaftGroupClient(connections.apply(name), servers, timeout, own);
         }
     }
 }

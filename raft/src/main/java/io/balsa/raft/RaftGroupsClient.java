@@ -1,27 +1,23 @@
 package io.balsa.raft;
 
 import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.GroupNames;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * A client of all groups of {@link RaftGroups}, from {@link RaftGroupClient.Builder#openAll}. The groups share its threads, and one connection per
  * host. An idle group also finds the hosts that have served the others. Thread-safe.
  */
 public final class RaftGroupsClient implements AutoCloseable {
-    private final Function<String, RaftClient.Builder> connections;
-    private final Duration requestTimeout;
+    private final BiFunction<String, OpenParts, RaftGroupClient> opener;
     private final OpenParts parts;
     private final Map<String, RaftGroupClient> groups = new ConcurrentHashMap<>();
     private boolean isClosed;
 
-    RaftGroupsClient(Function<String, RaftClient.Builder> connections, Duration requestTimeout, OpenParts parts) {
-        this.connections = connections;
-        this.requestTimeout = requestTimeout;
+    RaftGroupsClient(BiFunction<String, OpenParts, RaftGroupClient> opener, OpenParts parts) {
+        this.opener = opener;
         this.parts = parts;
         parts.keep("groups", () -> {
             // So that the groups drain side by side.
@@ -47,7 +43,7 @@ public final class RaftGroupsClient implements AutoCloseable {
         GroupNames.check(name);
         OpenParts own = new OpenParts("the client of group '" + name + "'");
         own.keep("name", () -> groups.remove(name));
-        return new RaftGroupClient(connections.apply(name), requestTimeout, own);
+        return opener.apply(name, own);
     }
 
     /** {@linkplain RaftGroupClient#close Closes} the client of each group, and then the connections. Closing twice does nothing. */

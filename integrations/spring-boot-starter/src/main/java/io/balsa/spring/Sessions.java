@@ -82,7 +82,7 @@ final class Sessions {
                 () -> node.map(own -> own.openSession(options)).orElseGet(() -> Session.connect(addresses, options)));
     }
 
-    /** Makes a client that needs no session, over the application's own node or over the network. It connects when it is first used. */
+    /** Makes a client that needs no session, over the application's own node or over the network. It does not wait for a connection. */
     static StateClient client(BalsaProperties properties, Optional<CoordinationNode> node, Environment environment) {
         SessionOptions options = options(properties, environment, CallTracing.NONE);
         return withFiles(() -> node.map(own -> own.withoutSession(options))

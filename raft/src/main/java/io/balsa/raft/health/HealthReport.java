@@ -120,6 +120,11 @@ public record HealthReport(
                 newMetadata);
     }
 
+    /** The request of {@link #ask}. */
+    public static ClientRequest request() {
+        return new ClientRequest.ForPart(PART, new byte[0], false, TIMEOUT_MILLIS);
+    }
+
     /** Whether a request is that of {@link #ask}. */
     public static boolean isRequest(ClientRequest request) {
         return request instanceof ClientRequest.ForPart forPart
@@ -133,7 +138,7 @@ public record HealthReport(
 
     /** Like {@link #ask}, with the server's figures. */
     public static CompletableFuture<Optional<HealthReport>> askReport(RaftService server) {
-        return server.submit(new ClientRequest.ForPart(PART, new byte[0], false, TIMEOUT_MILLIS))
+        return server.submit(request())
                 .thenApply(response ->
                         response instanceof ClientResponse.Answer answer ? decode(answer.answer()) : Optional.empty());
     }

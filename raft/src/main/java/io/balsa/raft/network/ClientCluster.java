@@ -4,6 +4,8 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,6 +32,10 @@ import java.util.stream.Collectors;
  *
  * <p>Founded clusters all begin with small indexes, so none of them is later than another. Then the client stays with the first in the order
  * of its addresses, until no server of it answers.
+ *
+ * <p>An address that a server has named may mean something else in the client's network, or be reused later, and clusters often share an ID. So
+ * each server lists its own data directory and those of its peers. At such an address, the list must overlap with those of the servers that the
+ * client has accepted before. This prevents accidents; only TLS authenticates a server.
  */
 public final class ClientCluster {
     private static final Log LOG = Log.of(ClientCluster.class);
@@ -46,6 +52,8 @@ public final class ClientCluster {
     /** The number of remembered warnings. A server that says another id each time must not fill the memory. */
     private static final int MAX_TOLD = 64;
 
+    private static final int MAX_STORES = 256;
+
     /** A server as it answered last. */
     private record Met(HostAndPort address, NodeId node, String clusterId, long lastIndex, boolean isLeader) {}
 
@@ -61,14 +69,14 @@ public final class ClientCluster {
     private final AtomicBoolean isMeeting = new AtomicBoolean();
     private volatile long lastRoundNanos;
     private volatile Runnable onChange = () -> {};
+    private final RecentStores stores = new RecentStores(MAX_STORES);
+    private volatile boolean isCoordination;
     // Guarded by this.
     /** The server of the chosen cluster whose log reaches furthest; null before the choice. */
     private Met chosen;
 
     private final Map<HostAndPort, Met> servers = new LinkedHashMap<>();
     private final Map<ServerConnection, String> connections = new HashMap<>();
-    /** The other addresses at which a chosen cluster has answered. */
-    private final Set<HostAndPort> hinted = new HashSet<>();
     /** The pairs of clusters that a warning has named. */
     private final Set<List<String>> told = new HashSet<>();
 
@@ -224,13 +232,13 @@ public final class ClientCluster {
     /** Why the client does not use a server that has answered; empty if it does. */
     Optional<String> objection(HostAndPort address, Handshake.Welcome welcome) {
         String there = "'" + Frames.printable(welcome.clusterId()) + "'";
+        if (isLearned(address) && isStranger(welcome)) {
+            return Optional.of("this is cluster " + there + ", not the one that named this address");
+        }
         if (!isChosen()) {
             return wantedId.isEmpty() || wantedId.equals(welcome.clusterId())
                     ? Optional.empty()
                     : Optional.of("this is cluster " + there);
-        }
-        if (isStranger(address, welcome.clusterId())) {
-            return Optional.of("this is cluster " + there + ", not the one that named this address");
         }
         Met used = judge(List.of(met(address, welcome)), false);
         if (used.clusterId().equals(welcome.clusterId())) {
@@ -245,19 +253,55 @@ public final class ClientCluster {
                 + "cluster '" + Frames.printable(used.clusterId()) + "'");
     }
 
+    // ---- learned addresses -----------------------------------------------------------------------------------------
+
+    private boolean isLearned(HostAndPort address) {
+        return !given.isEmpty() && !given.contains(address);
+    }
+
+    /** Whether a server must pass a handshake without credentials before it gets them. The port of a group takes no such greeting. */
+    boolean needsGreeting(HostAndPort address) {
+        return isCoordination && isLearned(address);
+    }
+
+    /** Notes a server that the client uses. */
+    void accept(Handshake.Welcome welcome) {
+        isCoordination = ServerKind.of(welcome.reply()) == ServerKind.COORDINATION;
+        welcome.reply().getClusterStoresList().forEach(stores::add);
+    }
+
     /**
-     * Whether an address from a hint has led to another cluster from the start. The name may mean something else in the client's network, and
-     * that is no reason to change the cluster.
+     * Finds out, without credentials, which node of the client's cluster responds at an address.
+     *
+     * @param hasCredentials whether the client has any. Then an address is of no use if it would get them in plain text, as beside an SSH tunnel
+     * @return fails if none does; empty if the cluster ID is right, but a server is too old to show more
      */
-    private synchronized boolean isStranger(HostAndPort address, String clusterId) {
-        if (chosen == null || addresses.contains(address) || hinted.contains(address)) {
-            return false;
-        }
-        boolean isStranger = !chosen.clusterId().equals(clusterId);
-        if (!isStranger && hinted.size() < MAX_TOLD) {
-            hinted.add(address);
-        }
-        return isStranger;
+    public CompletableFuture<Optional<NodeId>> identify(String address, boolean hasCredentials) {
+        HostAndPort server = HostAndPort.parse(address);
+        CompletableFuture<Optional<Handshake.Welcome>> greeting = threads.resolve(server.host())
+                .thenCompose(hosts -> !hasCredentials || Arrays.stream(hosts).allMatch(tls::isSecretTo)
+                        ? Greeting.send(server, limits, tls, threads)
+                        : CompletableFuture.completedFuture(Optional.empty()));
+        return greeting.thenApply(response -> {
+            Handshake.Welcome welcome = response.filter(there -> !isStranger(there))
+                    .orElseThrow(() -> new IllegalStateException("no node of this cluster responds at " + address));
+            if (!canCompareStores(welcome)) {
+                return Optional.empty();
+            }
+            accept(welcome);
+            return Optional.of(welcome.nodeId());
+        });
+    }
+
+    private synchronized boolean isStranger(Handshake.Welcome welcome) {
+        String clusterId = chosen == null ? wantedId : chosen.clusterId();
+        return (!clusterId.isEmpty() && !clusterId.equals(welcome.clusterId()))
+                || (canCompareStores(welcome)
+                        && Collections.disjoint(stores.toList(), welcome.reply().getClusterStoresList()));
+    }
+
+    private boolean canCompareStores(Handshake.Welcome welcome) {
+        return welcome.reply().getClusterStoresCount() > 0 && !stores.toList().isEmpty();
     }
 
     // ---- the choice ------------------------------------------------------------------------------------------------

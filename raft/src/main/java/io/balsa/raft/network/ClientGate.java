@@ -8,6 +8,7 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.netty.channel.Channel;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +99,7 @@ final class ClientGate implements HandshakeAcceptor.Gate {
             HelloReply welcome = reply.toBuilder()
                     .setLastIndex(lastIndex.getAsLong())
                     .setIsLeader(way != null && way.isLeader())
+                    .addAllClusterStores(way == null ? List.of() : way.clusterStores())
                     .build();
             if (isGreeting) {
                 return new Decision(host, welcome, null, 0);

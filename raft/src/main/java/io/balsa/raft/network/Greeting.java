@@ -40,14 +40,17 @@ final class Greeting implements HandshakeDialer.Outcome {
         return greeting.answer;
     }
 
+    static Hello hello(ProtocolVersions versions) {
+        return Handshake.clientHello("", "", Optional.empty(), versions).toBuilder()
+                .setPurpose(Hello.Purpose.GREETING)
+                .build();
+    }
+
     private void connect(
             HostAndPort address, InetAddress host, ServiceConnectionLimits limits, Tls tls, EventLoop loop) {
         ProtocolVersions versions = ProtocolVersions.CURRENT;
-        Hello hello = Handshake.clientHello("", "", Optional.empty(), versions).toBuilder()
-                .setPurpose(Hello.Purpose.GREETING)
-                .build();
-        HandshakeDialer handshake =
-                new HandshakeDialer(hello, versions, limits.maxFrameBytes(), limits.handshakeTimeoutMillis(), this);
+        HandshakeDialer handshake = new HandshakeDialer(
+                hello(versions), versions, limits.maxFrameBytes(), limits.handshakeTimeoutMillis(), this);
         try {
             Dialer.connect(
                             loop,

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Carries the requests that the groups of a host send to their leaders, over one connection per other host. Thread-safe. */
 public final class GroupLinks implements AutoCloseable {
+    /** No client reports the removal of hosts whose groups it has closed. */
+    private static final int MAX_HOSTS = 32;
+
     private final BiFunction<HostAndPort, String, NettyRaftService> connector;
     private final Map<String, NettyRaftService> shared = new HashMap<>();
     private volatile Function<String, BooleanSupplier> sharesConnections = address -> () -> false;
@@ -41,13 +44,17 @@ public final class GroupLinks implements AutoCloseable {
         return new Link(address, group);
     }
 
-    /** The hosts that have served any group, newest first. Each of them redirects the clients of the other groups. */
+    /** The hosts that have served any group or are its members, newest first. Each of them redirects the clients of the other groups. */
     public List<String> hostsThatServed() {
         return serving;
     }
 
-    private synchronized void served(String address) {
-        serving = Stream.concat(Stream.of(address), serving.stream()).distinct().toList();
+    /** Changes {@link #hostsThatServed}. A host that is removed for one group returns with the next update of another. */
+    public synchronized void updateHosts(List<String> added, List<String> removed) {
+        serving = Stream.concat(added.stream(), serving.stream().filter(host -> !removed.contains(host)))
+                .distinct()
+                .limit(MAX_HOSTS)
+                .toList();
     }
 
     private synchronized NettyRaftService sharedTo(String address) {
@@ -101,7 +108,7 @@ public final class GroupLinks implements AutoCloseable {
             if (!hasServed
                     && (response instanceof ClientResponse.Applied || response instanceof ClientResponse.Answer)) {
                 hasServed = true;
-                served(address);
+                updateHosts(List.of(address), List.of());
             }
         }
 

@@ -8,6 +8,9 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.RaftService;
 import io.netty.channel.Channel;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +68,17 @@ public final class LeaderConnections {
     boolean isLeader() {
         Member started = member;
         return started != null && started.leader().get().map(LeaderHint::id).equals(Optional.of(self.nodeId()));
+    }
+
+    /** The data directories of this node and its recent peers, for {@link ClientCluster}; empty if this port knows nothing of peers. */
+    List<Long> clusterStores() {
+        Member started = member;
+        if (started == null || started.transport() == null) {
+            return List.of();
+        }
+        List<Long> stores = new ArrayList<>(started.transport().peerStores());
+        stores.add(ByteBuffer.wrap(self.storeId()).getLong());
+        return stores;
     }
 
     /** The service of a client that has connected. It closes with the client's channel. */

@@ -18,6 +18,7 @@ import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.KnownPeers;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -476,6 +477,11 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
     @Override
     public int commandFormatOf(NodeId server) {
         return connections.facts().commandFormatOf(hostOf(server));
+    }
+
+    /** See {@link PeerFacts#stores}. */
+    List<Long> peerStores() {
+        return connections.facts().stores.toList();
     }
 
     // ---- the end ---------------------------------------------------------------------------------------------------

@@ -209,6 +209,7 @@ final class PeerConnections {
         NodeId peer = NodeId.of(hello.getNodeId());
         facts.takesClientsAt(peer, Handshake.address(hello.getClientAddress()));
         facts.runs(peer, hello.getBootId().toByteArray());
+        facts.stores.add(hello.getStoreId().asReadOnlyByteBuffer().getLong());
         facts.servesGroups(peer, hello.getServesGroups());
         Optional<HostAndPort> newAddress = Optional.of(Handshake.address(hello.getPeerAddress()))
                 .filter(said -> !said.isEmpty())

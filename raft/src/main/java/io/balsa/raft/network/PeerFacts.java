@@ -16,6 +16,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * they can read. Thread-safe.
  */
 final class PeerFacts implements PeerDirectory {
+    /** They take an eighth of a handshake's frame. */
+    private static final int MAX_STORES = 64;
+
+    /** The data directories of the peers that have connected. */
+    final RecentStores stores = new RecentStores(MAX_STORES);
+
     private final NodeIdentity self;
     private final KnownFormats formats;
     private final Map<NodeId, String> clientAddresses = new ConcurrentHashMap<>();

@@ -173,18 +173,24 @@ final class ServerConnection implements LinkConnection {
                     if (failure != null) {
                         failed(ConnectFailure.ofUnknownHost(to.host()), limits.retryMillis());
                     } else if (!isOver) {
-                        connect(new InetSocketAddress(dialer.choose(addresses), to.port()));
+                        connect(
+                                new InetSocketAddress(dialer.choose(addresses), to.port()),
+                                dialer.credentials.isPresent() && dialer.cluster.needsGreeting(address));
                     }
                 }));
     }
 
-    private void connect(InetSocketAddress resolved) {
+    /** @param isGreeting whether to check the server's cluster first, on a connection without credentials */
+    private void connect(InetSocketAddress resolved, boolean isGreeting) {
         if (dialer.credentials.isPresent() && !dialer.tls.isSecretTo(resolved.getAddress())) {
             denied(DeniedClient.inPlainText(address, dialer.credentials.get()));
             return;
         }
-        ChannelFuture connected =
-                Dialer.connect(dialer.loop, resolved, limits.connectTimeoutMillis(), this::initialize);
+        ChannelFuture connected = Dialer.connect(
+                dialer.loop,
+                resolved,
+                limits.connectTimeoutMillis(),
+                opened -> initialize(opened, resolved, isGreeting));
         channel = connected.channel();
         connected.addListener(done -> {
             if (!done.isSuccess()) {
@@ -193,24 +199,28 @@ final class ServerConnection implements LinkConnection {
         });
     }
 
-    private void initialize(SocketChannel newChannel) {
+    private void initialize(SocketChannel newChannel, InetSocketAddress resolved, boolean isGreeting) {
         ConnectionPipeline.ofDialer(
                 newChannel,
                 dialer.tls,
                 target.host(),
                 3 * limits.keepAliveMillis(),
                 new HandshakeDialer(
-                        dialer.hello,
+                        isGreeting ? Greeting.hello(dialer.versions) : dialer.hello,
                         dialer.versions,
                         limits.maxFrameBytes(),
                         limits.handshakeTimeoutMillis(),
-                        new HandshakeOutcome(newChannel)));
+                        new HandshakeOutcome(newChannel, isGreeting ? resolved : null)));
     }
 
     private final class HandshakeOutcome implements HandshakeDialer.Outcome {
         private final Channel dialled;
 
-        HandshakeOutcome(Channel dialled) {
+        /** Null unless this handshake is a greeting. */
+        private final InetSocketAddress greeted;
+
+        HandshakeOutcome(Channel dialled, InetSocketAddress greeted) {
+            this.greeted = greeted;
             this.dialled = dialled;
         }
 
@@ -234,6 +244,13 @@ final class ServerConnection implements LinkConnection {
                 onOtherCluster(objection.get());
                 return null;
             }
+            if (greeted != null) {
+                if (isCurrent()) {
+                    connect(greeted, false);
+                }
+                return null;
+            }
+            dialer.cluster.accept(welcome);
             server = Optional.of(welcome);
             dialer.welcomed(welcome);
             return new ResponseHandler();

@@ -275,6 +275,16 @@ class ClientUsersTest {
         assertThat(service.isIdle()).isTrue();
     }
 
+    /** Its requests would be denied there, instead of waiting for the tunnel. */
+    @Test
+    void aUserLearnsNoAddressThatWouldGetItsCredentialsInPlainText() {
+        HostAndPort member = new HostAndPort("127.0.0.1", serve());
+        ClientCluster cluster = ClientCluster.of(
+                "test", List.of(member), Patience.CLIENT_LIMITS, Tls.inPlainText(address -> false), threads);
+        assertThat(cluster.identify(member.toString(), true)).failsWithin(TestTimeouts.DEFAULT);
+        assertThat(service.isIdle()).isTrue();
+    }
+
     @Test
     void onlyLoopbackAddressesAreSecretInPlainText() throws UnknownHostException {
         assertThat(Tls.NONE.isSecretTo(InetAddress.getByAddress(new byte[] {127, 0, 1, 1})))

@@ -6,6 +6,7 @@ import io.balsa.raft.client.ClientMachines;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
@@ -83,6 +84,9 @@ public final class SessionConnector {
                 .attemptTimeout(attemptTimeout(options))
                 .tracing(options.tracing())
                 .build();
+        Dispatcher.of(client)
+                .followMembers(address ->
+                        cluster.identify(address, options.credentials().isPresent()));
         Runnable closeClient = () -> {
             client.close();
             threads.close();

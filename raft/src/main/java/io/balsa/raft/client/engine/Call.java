@@ -375,8 +375,16 @@ public abstract class Call<T> extends ChargedCall {
             } else if (needsLeader()) {
                 endpoints.perhapsLeader(address);
             }
+            // A status may be the response of another cluster to a probe.
+            if (!(this instanceof StatusCall)) {
+                dispatcher.servedBy(address);
+            }
             end(success.get(), null);
         } else if (!ended) {
+            // A probe of the leader's address fails all the time behind a load balancer.
+            if (response instanceof ClientResponse.Unavailable && !(this instanceof StatusCall)) {
+                dispatcher.foundUnavailable();
+            }
             attemptFailed(which, address, meaning);
         }
     }

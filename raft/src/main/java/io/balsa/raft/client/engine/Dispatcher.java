@@ -79,6 +79,9 @@ public final class Dispatcher {
     /** The run that is being filled; null if there is none. */
     private CommandRun run;
 
+    /** Null unless the client follows the members. */
+    private MemberPoller poller;
+
     /** Null unless the client is embedded in a node. */
     private volatile OwnNode ownNode;
 
@@ -130,6 +133,14 @@ public final class Dispatcher {
     public void embedIn(String address, Optional<SharedState> state) {
         ownNode = new OwnNode(address);
         sharedState = state;
+    }
+
+    /** Lets a new client learn the members' addresses. Its connector must return a new service for each call. */
+    public void followMembers(MemberPoller.Servers servers) {
+        loop.run(() -> {
+            poller = new MemberPoller(this, servers, settings.random());
+            poller.reset();
+        });
     }
 
     /** The state of the client's own node, if callers may read it directly. */
@@ -194,6 +205,7 @@ public final class Dispatcher {
             whyClosed = reason;
         }
         CompletableFuture<Runnable> disconnect = loop.call(() -> {
+            resetPoller();
             abandonAll(whyClosed);
             return CompletableFuture.completedFuture(endpoints.close());
         });
@@ -228,6 +240,26 @@ public final class Dispatcher {
         StatusCall call = new StatusCall(this, address, Durations.toNanos(timeout));
         call.completeInLoop();
         return submit(call);
+    }
+
+    /** Notes a successful call. */
+    void servedBy(String address) {
+        if (poller != null) {
+            poller.served(address);
+        }
+    }
+
+    /** Notes that a call found a server unavailable. */
+    void foundUnavailable() {
+        if (poller != null) {
+            poller.unavailable();
+        }
+    }
+
+    private void resetPoller() {
+        if (poller != null) {
+            poller.reset();
+        }
     }
 
     /** The run to which the next command for a server is added. */
@@ -280,6 +312,7 @@ public final class Dispatcher {
         timeouts.reset();
         leaderWatch.reset();
         route.reset();
+        resetPoller();
         abandonAll("a task of the client has failed with " + failure);
     }
 

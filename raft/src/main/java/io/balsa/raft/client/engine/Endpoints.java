@@ -42,6 +42,12 @@ public final class Endpoints {
      */
     private List<String> learned = List.of();
 
+    /** See {@link LearnedMembers#usable}. */
+    private List<String> members = List.of();
+
+    /** See {@link LearnedMembers#retired}. They are tried last, since each could add a timeout to every failover. */
+    private List<String> retired = List.of();
+
     /** Servers that did not answer in time, with the time from which one call tries them in their usual place again. */
     private final Map<String, Long> silent = new HashMap<>();
 
@@ -51,8 +57,8 @@ public final class Endpoints {
     private boolean closed;
     /** Read by any thread. */
     private volatile String leader;
-    /** The position among the known servers of the last one that served a request for a part. */
-    private int lastForParts;
+    /** The last server that served a request for a part; null before the first. */
+    private String lastForParts;
     /** Changes with every response of the leader. */
     private long leaderAnswers;
 
@@ -84,6 +90,29 @@ public final class Endpoints {
         return Optional.ofNullable(leader);
     }
 
+    List<String> configured() {
+        return known;
+    }
+
+    void setMembers(List<String> newMembers, List<String> newRetired) {
+        members = newMembers;
+        retired = newRetired;
+    }
+
+    /** A copy. */
+    Set<String> connectedAddresses() {
+        return new LinkedHashSet<>(connected.keySet());
+    }
+
+    /** Disconnects from a server that is neither configured nor a member. */
+    void forget(String address) {
+        notLeader(address);
+        learned = learned.stream().filter(other -> !other.equals(address)).toList();
+        silent.remove(address);
+        unverified.remove(address);
+        close(connected.remove(address));
+    }
+
     /** Notes any response of a server. */
     void heard(String address) {
         if (address.equals(leader)) {
@@ -101,6 +130,8 @@ public final class Endpoints {
         Set<String> others = new LinkedHashSet<>(known);
         others.addAll(connected.keySet());
         others.removeAll(unverified);
+        others.addAll(members);
+        others.removeAll(retired);
         others.remove(address);
         return List.copyOf(others);
     }
@@ -194,15 +225,16 @@ public final class Endpoints {
         return candidates;
     }
 
-    /** The servers to try for a part beside Raft: the known ones in their order, beginning with the last one that served. */
+    /** The servers to try for a part beside Raft: the known ones and then the other members, beginning with the last one that served. */
     List<String> candidatesForParts() {
         List<String> candidates = new ArrayList<>(known);
-        Collections.rotate(candidates, -lastForParts);
-        return candidates;
+        candidates.addAll(members);
+        Collections.rotate(candidates, -Math.max(0, candidates.indexOf(lastForParts)));
+        return withRetiredLast(candidates, lastForParts);
     }
 
     void servedPart(String address) {
-        lastForParts = Math.max(0, known.indexOf(address));
+        lastForParts = address;
     }
 
     /** Whether the client may follow a hint to this address. */
@@ -210,6 +242,7 @@ public final class Endpoints {
         return !address.isEmpty()
                 && (given.containsKey(address)
                         || known.contains(address)
+                        || members.contains(address)
                         || connected.containsKey(address)
                         || connected.size()
                                 < known.size() + learned.size() + found.get().size() + MAX_HINTED);
@@ -233,12 +266,26 @@ public final class Endpoints {
                 candidates.add(address);
             }
         }
+        for (String address : members) {
+            if (!candidates.contains(address)) {
+                candidates.add(address);
+            }
+        }
         // Any server leads to the leader, and each retired one may cost a timeout. Other reads stay spread over the
         // known ones.
         int position = needsLeader ? candidates.indexOf(first) + 1 : candidates.size();
         for (String address : found.get()) {
             if (!candidates.contains(address)) {
                 candidates.add(position++, address);
+            }
+        }
+        return withRetiredLast(candidates, first);
+    }
+
+    private List<String> withRetiredLast(List<String> candidates, String first) {
+        for (String address : retired) {
+            if (!address.equals(first) && candidates.remove(address)) {
+                candidates.add(address);
             }
         }
         return candidates;
@@ -256,6 +303,11 @@ public final class Endpoints {
         return connected.computeIfAbsent(address, connector);
     }
 
+    /** A further service for an address, which the caller closes. Throws the exceptions of the connector. */
+    RaftService newService(String address) {
+        return connector.apply(address);
+    }
+
     /** Forgets all connections. Returns the task that closes them, which may block. */
     Runnable close() {
         closed = true;
@@ -265,7 +317,7 @@ public final class Endpoints {
         return closing;
     }
 
-    private static void close(RaftService service) {
+    static void close(RaftService service) {
         if (service instanceof AutoCloseable closeable) {
             try {
                 closeable.close();

@@ -144,8 +144,9 @@ public final class JsonWriter {
     }
 
     private void appendPlain(char c) {
+        boolean isPrintableAscii = c >= ' ' && c <= '~';
         // A lone half of a surrogate pair can't be encoded in UTF-8; as an escape it can.
-        if (Character.isISOControl(c) || Character.isSurrogate(c) || changesItsSurroundings(c)) {
+        if (!isPrintableAscii && (Character.isISOControl(c) || Character.isSurrogate(c) || changesItsSurroundings(c))) {
             json.append("\\u").append(HEX.toHexDigits(c));
         } else {
             json.append(c);

@@ -1,8 +1,10 @@
 package io.balsa.statemachine;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -13,7 +15,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -24,18 +31,33 @@ import java.util.stream.Stream;
         packages = {"io.balsa.raft", "io.balsa.statemachine"},
         importOptions = {ImportOption.DoNotIncludeTests.class, NoGeneratedCode.class})
 class ClientArchitectureTest {
+    /** One search from all classes of the client. ArchUnit's rule for transitive dependencies would repeat it for each of them. */
     @ArchTest
-    static final ArchRule A_CLIENT_NEEDS_NO_STORAGE_AND_NO_NODE = noClasses()
-            .that()
-            .resideInAnyPackage("io.balsa.statemachine.session", "io.balsa.statemachine.client..")
-            .should()
-            .transitivelyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
-                    "io.balsa.raft.storage..",
-                    "io.balsa.raft.node..",
-                    "io.balsa.raft.assembly..",
-                    "io.balsa.statemachine.node..",
-                    "net.openhft..",
-                    "org.agrona.."));
+    static void aClientNeedsNoStorageAndNoNode(JavaClasses classes) {
+        Predicate<JavaClass> isOfServer = resideInAnyPackage(
+                "io.balsa.raft.storage..",
+                "io.balsa.raft.node..",
+                "io.balsa.raft.assembly..",
+                "io.balsa.statemachine.node..",
+                "net.openhft..",
+                "org.agrona..");
+        Map<JavaClass, String> paths = new HashMap<>();
+        classes.that(resideInAnyPackage("io.balsa.statemachine.session", "io.balsa.statemachine.client.."))
+                .forEach(type -> paths.put(type, type.getName()));
+        assertThat(paths).isNotEmpty();
+        Queue<JavaClass> pending = new ArrayDeque<>(paths.keySet());
+        while (!pending.isEmpty()) {
+            JavaClass type = pending.remove();
+            assertThat(isOfServer.test(type)).as(paths.get(type)).isFalse();
+            for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+                JavaClass target = dependency.getTargetClass().getBaseComponentType();
+                if (!paths.containsKey(target)) {
+                    paths.put(target, paths.get(type) + " -> " + target.getName());
+                    pending.add(target);
+                }
+            }
+        }
+    }
 
     @ArchTest
     static final ArchRule FEATURES_KNOW_ONLY_THE_ENGINE = noClasses()

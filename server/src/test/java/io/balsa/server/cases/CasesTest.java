@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that {@code docs/internals/cases.md} lists the tests of each case, and that each case has a test. */
 class CasesTest {
+    private static final List<TaggedTest> TAGGED = TestSources.tagged();
+
     @Test
     void theDocumentIsUpToDate() throws IOException {
         List<String> actual = document();
@@ -29,8 +31,7 @@ class CasesTest {
 
     @Test
     void everyCaseHasATest() {
-        Set<Integer> covered =
-                TestSources.tagged().stream().map(TaggedTest::caseNumber).collect(Collectors.toSet());
+        Set<Integer> covered = TAGGED.stream().map(TaggedTest::caseNumber).collect(Collectors.toSet());
         Set<Integer> missing = Cases.chapters().stream()
                 .flatMap(chapter -> chapter.cases().stream())
                 .map(Case::number)
@@ -45,8 +46,7 @@ class CasesTest {
                 .flatMap(chapter -> chapter.cases().stream())
                 .map(Case::number)
                 .collect(Collectors.toSet());
-        assertThat(TestSources.tagged())
-                .allSatisfy(test -> assertThat(known).as("%s", test).contains(test.caseNumber()));
+        assertThat(TAGGED).allSatisfy(test -> assertThat(known).as("%s", test).contains(test.caseNumber()));
     }
 
     @Test
@@ -88,7 +88,7 @@ class CasesTest {
 
     private static List<String> document() {
         Map<Integer, List<TaggedTest>> tests = new TreeMap<>();
-        TestSources.tagged().forEach(test -> tests.computeIfAbsent(test.caseNumber(), number -> new ArrayList<>())
+        TAGGED.forEach(test -> tests.computeIfAbsent(test.caseNumber(), number -> new ArrayList<>())
                 .add(test));
         List<String> lines = new ArrayList<>(List.of(
                 "# Failure cases and their tests",

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class TestSources {
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"case-([^\"]*)\"\\)");
     private static final Pattern TEST = Pattern.compile("@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
-    private static final Pattern ANNOTATION = Pattern.compile("^\\s*@\\w+");
+    private static final Pattern ANNOTATION = Pattern.compile("\\s*+@\\w+");
     private static final Pattern TYPE = Pattern.compile("^\\s*(?:\\w+ )*(?:class|interface|enum|record)\\s+(\\w+)");
     private static final Pattern METHOD = Pattern.compile("^\\s*[\\w<>\\[\\], ?.]+\\s(\\w+)\\(");
 
@@ -92,9 +92,13 @@ final class TestSources {
 
     private void read(String file, String type, List<String> lines) {
         for (String line : lines) {
-            if (ANNOTATION.matcher(line).find()) {
+            if (ANNOTATION.matcher(line).lookingAt()) {
                 TAG.matcher(line).results().forEach(tag -> cases.add(tag.group(1)));
                 isTest |= TEST.matcher(line).find();
+                continue;
+            }
+            if (cases.isEmpty() && !isTest) {
+                // No annotation waits for its declaration, and the patterns below are slow.
                 continue;
             }
             Matcher declaredType = TYPE.matcher(line);

@@ -4,8 +4,10 @@ import static io.balsa.testrules.StatefulSetModel.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.logging.CapturedLog;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.testrules.StatefulSetModel;
@@ -113,6 +115,23 @@ class GroupRolloutTest extends GroupFixture {
         assertThat(early.members()).isEqualTo("[n0, n1][n2]");
         early.stop();
         voter.write("2");
+    }
+
+    @Test
+    void aNodeThatHasLostItsDataWarnsAtOnceOnlyIfItNeedsAnOperator() throws Exception {
+        Path empty = data.resolve("empty");
+        start(node(0, "vv"));
+        try (RaftGroup<Words> former = start(node(1, "vv"))) {
+            former.awaitReady(TIMEOUT);
+        }
+        try (RaftGroup<Words> rejected = start(node(1, "vv").dataDirectory(empty))) {
+            await(rejected::mustStartAgain);
+        }
+        try (CapturedLog log = new CapturedLog(NodeParts.class)) {
+            start(node(1, "vv").dataDirectory(empty)).close();
+            start(node(1, "vv").dataDirectory(empty).restoreLostMembers());
+            assertThat(log.levelsOf("node n1 has no data")).containsExactly("WARN", "INFO");
+        }
     }
 
     @Test

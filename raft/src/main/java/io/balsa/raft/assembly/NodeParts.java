@@ -254,7 +254,13 @@ public final class NodeParts implements AutoCloseable {
             reconcile(node, policy);
         }
         if (id.isOnNewDisk() && node.members().isEmpty()) {
-            node.status().exclusion().ifPresent(waiting -> LOG.warn("{}", waiting.detail()));
+            node.status().exclusion().ifPresent(waiting -> {
+                if (settings.restoresLost || policy.isWorker(id)) {
+                    LOG.info("node {} has no data, and waits for the leader to readmit it", id);
+                } else {
+                    LOG.warn("{}", waiting.detail());
+                }
+            });
         }
         data.directory()
                 .ifPresent(directory -> keep(

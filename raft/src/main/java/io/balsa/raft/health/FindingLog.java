@@ -3,6 +3,7 @@ package io.balsa.raft.health;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeStatus;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Logs a finding once it has lasted for its delay or becomes a problem, again after a minute, after ten more, then every hour, and when it is gone.
- * So a short disturbance writes no line, and a long one does not fill the log. Each source of findings needs an instance of its own. Not thread-safe.
+ * So a short disturbance writes no line, and a long one does not fill the log. What a restart also causes is logged at INFO during the {@link WarningGrace}.
+ * Each source of findings needs an instance of its own. Not thread-safe.
  */
 public final class FindingLog {
     private static final Log LOG = Log.of(FindingLog.class);
@@ -44,6 +46,7 @@ public final class FindingLog {
         long dueNanos;
         int lines;
         boolean wasProblem;
+        boolean isLogged;
 
         Episode(long beganNanos, Duration delay) {
             this.beganNanos = beganNanos;
@@ -55,6 +58,7 @@ public final class FindingLog {
     private final Map<Key, Episode> episodes = new HashMap<>();
     private long nowNanos;
     private long rejectedConnections;
+    private boolean isStarting;
 
     /** The term in which the member led at the last update; otherwise 0. */
     private long ledTerm;
@@ -125,7 +129,7 @@ public final class FindingLog {
         boolean leads = status.role() == Role.LEADER;
         boolean takesPart = status.exclusion().isEmpty() && !status.voters().isEmpty();
         if (takesPart && ledTerm > 0 && !leads) {
-            sink.write(status.leader().isEmpty(), MemberRules.lostLeadership(view, ledTerm));
+            sink.write(MemberRules.hasTimedOutAsLeader(view, ledTerm), MemberRules.lostLeadership(view, ledTerm));
         }
         ledTerm = leads ? status.term() : 0;
         log(
@@ -133,6 +137,11 @@ public final class FindingLog {
                         .filter(reading -> takesPart && (leads || reading.part() != Part.CONTACT))
                         .toList(),
                 elapsedNanos);
+    }
+
+    /** Sets whether the member has known no leader since it started, so that the others may be starting too. */
+    public void setStarting(boolean starting) {
+        isStarting = starting;
     }
 
     /** Whether the last update has left nothing to follow. */
@@ -160,11 +169,19 @@ public final class FindingLog {
         boolean isProblem = reading.finding().orElseThrow().isProblem();
         episode.seenNanos = nowNanos;
         if (nowNanos >= episode.dueNanos || (isProblem && !episode.wasProblem)) {
-            episode.dueNanos = nowNanos
-                    + BACKOFFS.get(Math.min(episode.lines, BACKOFFS.size() - 1)).toNanos();
-            episode.lines++;
+            boolean mayBeRestart = reading.part() == Part.CONTACT || (reading.part() == Part.LEADER && isStarting);
+            boolean isWarning = !mayBeRestart || nowNanos - episode.beganNanos >= WarningGrace.NANOS;
+            if (isWarning) {
+                episode.dueNanos = nowNanos
+                        + BACKOFFS.get(Math.min(episode.lines, BACKOFFS.size() - 1))
+                                .toNanos();
+                episode.lines++;
+            } else {
+                episode.dueNanos = episode.beganNanos + WarningGrace.NANOS;
+            }
+            episode.isLogged = true;
             episode.wasProblem = isProblem;
-            sink.write(true, reading.line().apply(Duration.ofNanos(nowNanos - episode.beganNanos)));
+            sink.write(isWarning, reading.line().apply(Duration.ofNanos(nowNanos - episode.beganNanos)));
         }
     }
 
@@ -172,7 +189,7 @@ public final class FindingLog {
         if (reading.part() == Part.CONNECTIONS && nowNanos - episode.seenNanos < CONNECTIONS_QUIET_NANOS) {
             return false;
         }
-        if (episode.lines > 0) {
+        if (episode.isLogged) {
             sink.write(false, reading.line().apply(Duration.ofNanos(nowNanos - episode.beganNanos)));
         }
         return true;

@@ -46,6 +46,11 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         /** Whether {@link MemberRules} may soon find something that this member should log. */
         boolean needsAttention();
 
+        /** Whether it has known no leader since it started. */
+        default boolean isStarting() {
+            return false;
+        }
+
         /** See {@link ZoneRule}; empty once it stops. */
         default List<Reading> zones() {
             return List.of();
@@ -194,6 +199,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
             }
         }
         followed.entrySet().removeIf(entry -> {
+            entry.getValue().setStarting(entry.getKey().isStarting());
             Optional<MemberRules.View> view = entry.getKey().view();
             view.ifPresent(
                     current -> entry.getValue().update(current, entry.getKey().heaps(), ROUND_NANOS));

@@ -148,6 +148,18 @@ public final class MemberRules {
                                 + ". Check the network between the two, and whether its machine is busy");
     }
 
+    /**
+     * Whether a member has stepped down for lack of responses from voters that it is connected to. A transfer raises the term instead, and a
+     * shutdown closes connections. If no leader follows those, that is a finding.
+     */
+    static boolean hasTimedOutAsLeader(View view, long term) {
+        NodeStatus status = view.status;
+        return status.leader().isEmpty()
+                && status.term() == term
+                && status.voters().contains(status.id())
+                && view.reachesQuorum();
+    }
+
     /** Why a member no longer leads in a term. */
     static String lostLeadership(View view, long term) {
         NodeStatus status = view.status;
@@ -156,6 +168,9 @@ public final class MemberRules {
             return lost + "node " + status.leader().get().id() + " leads term " + status.term()
                     + " now. If no node was stopped and no leadership transferred, look for a slow disk, a slow network or a"
                     + " long pause of this machine";
+        }
+        if (view.reachesQuorum() && !hasTimedOutAsLeader(view, term)) {
+            return lost + "an election is in progress";
         }
         return lost
                 + (view.reachesQuorum()

@@ -4,6 +4,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.members.MemberPlan.Step;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -58,6 +59,7 @@ public final class MemberReconciler {
     private List<String> pending = List.of();
     private int failures;
     private boolean awaitsShrink = true;
+    private boolean hasWarnedOfRejoin;
     /** When this node last knew no leader. */
     private long leaderlessNanos;
 
@@ -98,6 +100,7 @@ public final class MemberReconciler {
             policy.setRejoinsByRestart(false);
         } else {
             leaderlessNanos = now;
+            warnIfRejoinIsOverdue(status, now);
         }
         // The list of a voter counts for changes, so it is announced only if it is to be followed.
         boolean isWorker =
@@ -153,6 +156,17 @@ public final class MemberReconciler {
         return others.isEmpty()
                 ? now - leaderlessNanos <= EXPIRY_NANOS
                 : others.stream().allMatch(Set.copyOf(listed)::equals);
+    }
+
+    /** The leader may lack the setting, or there may be none. */
+    private void warnIfRejoinIsOverdue(NodeStatus status, long now) {
+        if (!hasWarnedOfRejoin
+                && status.id().isOnNewDisk()
+                && status.configuration().isEmpty()
+                && now - startNanos >= WarningGrace.NANOS) {
+            hasWarnedOfRejoin = true;
+            status.exclusion().ifPresent(waiting -> LOG.warn("still waiting to rejoin: {}", waiting.detail()));
+        }
     }
 
     private Announcement describe(NodeStatus status) {
@@ -218,7 +232,7 @@ public final class MemberReconciler {
 
     private static void log(MembershipChange done) {
         if (done instanceof MembershipChange.AddLearner add && add.id().isOnNewDisk()) {
-            LOG.warn("node {} has lost its data, and is let back in: it now gets all data", add.id());
+            LOG.info("node {} has lost its data, and is let back in: it now gets all data", add.id());
         } else if (done instanceof MembershipChange.AddLearner add) {
             LOG.info("node {} was added as a learner", add.id());
         } else if (done instanceof MembershipChange.Replace replace) {

@@ -39,8 +39,17 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
      * @param reply is sent to the other side
      * @param handler receives the frames after the handshake; null if the connection closes after the reply
      * @param maxFrameBytes the largest of these frames
+     * @param isTransient whether a membership change or a rejoin also causes this rejection for a while
      */
-    record Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes) {}
+    record Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes, boolean isTransient) {
+        Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes) {
+            this(peer, reply, handler, maxFrameBytes, false);
+        }
+
+        Decision transientIf(boolean condition) {
+            return new Decision(peer, reply, handler, maxFrameBytes, condition);
+        }
+    }
 
     private final Gate gate;
     private final RefusalLog refusals;
@@ -130,11 +139,13 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
             boolean isShownTheWay = verdict == HelloReply.Verdict.WRONG_KIND
                     && !decision.reply().getClientAddress().isEmpty();
             if (verdict != HelloReply.Verdict.WELCOME && !isShownTheWay) {
-                refusals.warn(
-                        decision.peer(),
-                        verdict.name(),
-                        "refused a connection of " + decision.peer() + " to the " + port + " port: " + verdict + ", "
-                                + decision.reply().getReason());
+                String text = "refused a connection of " + decision.peer() + " to the " + port + " port: " + verdict
+                        + ", " + decision.reply().getReason();
+                if (decision.isTransient()) {
+                    refusals.warnIfRecurring(decision.peer(), verdict.name(), text);
+                } else {
+                    refusals.warn(decision.peer(), verdict.name(), text);
+                }
             }
             context.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE);
         }
@@ -152,9 +163,9 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         if (failure instanceof MalformedFrameException) {
             refuse(context, "MALFORMED", "it sent " + failure.getMessage() + " instead of a handshake");
-        } else if (failure instanceof TlsException) {
+        } else if (failure instanceof TlsException && !TlsFailure.isDisconnect(failure)) {
             refuse(context, "TLS", failure.getMessage());
-        } else if (failure instanceof IOException) {
+        } else if (failure instanceof IOException || failure instanceof TlsException) {
             // The other side disconnected before its handshake, as port scanners and health checks do. Not worth a
             // warning.
             context.close();

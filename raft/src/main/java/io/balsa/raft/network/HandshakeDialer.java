@@ -39,6 +39,9 @@ final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
         void onRefused(String reason, String text);
     }
 
+    private static final String SLOW = "SLOW";
+    private static final String CLOSED = "CLOSED";
+
     private final Hello hello;
     private final ProtocolVersions versions;
     private final int maxFrameBytes;
@@ -55,12 +58,17 @@ final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
         this.outcome = outcome;
     }
 
+    /** Whether a server that is starting or stopping also causes this reason of {@link Outcome#onRefused}. */
+    static boolean isTransient(String reason) {
+        return reason.equals(SLOW) || reason.equals(CLOSED);
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
         context.writeAndFlush(Frames.encode(context.alloc(), hello));
         deadline = context.executor()
                 .schedule(
-                        () -> fail(context, "SLOW", "no answer to the handshake within " + timeoutMillis + " ms"),
+                        () -> fail(context, SLOW, "no answer to the handshake within " + timeoutMillis + " ms"),
                         timeoutMillis,
                         TimeUnit.MILLISECONDS);
         context.fireChannelActive();
@@ -102,7 +110,7 @@ final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(context, "CLOSED", "the connection was closed during the handshake");
+        fail(context, CLOSED, "the connection was closed during the handshake");
         context.fireChannelInactive();
     }
 
@@ -111,9 +119,9 @@ final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
         if (failure instanceof MalformedFrameException) {
             fail(context, "MALFORMED", "it answered with " + failure.getMessage());
         } else if (failure instanceof TlsException) {
-            fail(context, "TLS", failure.getMessage());
+            fail(context, TlsFailure.isDisconnect(failure) ? CLOSED : "TLS", failure.getMessage());
         } else if (failure instanceof IOException) {
-            fail(context, "FAILED", "the handshake failed: " + Sockets.reasonOf(failure));
+            fail(context, CLOSED, "the handshake failed: " + Sockets.reasonOf(failure));
         } else {
             fail(context, "FAILED", "the handshake failed with " + failure);
         }

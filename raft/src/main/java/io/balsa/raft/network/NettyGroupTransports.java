@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Carries the messages of many groups between servers over TCP. All groups of a process share its port, its connections, its node id
@@ -83,7 +84,8 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
                 ProtocolVersions.CURRENT,
                 Tls.NONE,
                 NetworkThreads.ofNode(self.nodeId().value()),
-                true);
+                true,
+                System::nanoTime);
     }
 
     /** Transports on shared threads, which this object does not close. */
@@ -95,7 +97,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
             KnownPeers knownPeers,
             Tls tls,
             NetworkThreads threads) {
-        this(self, bind, peers, limits, knownPeers, ProtocolVersions.CURRENT, tls, threads, false);
+        this(self, bind, peers, limits, knownPeers, ProtocolVersions.CURRENT, tls, threads, false, System::nanoTime);
     }
 
     NettyGroupTransports(
@@ -107,7 +109,8 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
             ProtocolVersions versions,
             Tls tls,
             NetworkThreads threads,
-            boolean ownsThreads) {
+            boolean ownsThreads,
+            LongSupplier logClock) {
         this.self = Objects.requireNonNull(self, "self");
         this.limits = Objects.requireNonNull(limits, "limits");
         this.knownPeers = Objects.requireNonNull(knownPeers, "knownPeers");
@@ -124,7 +127,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
                 threads,
                 groups,
                 Objects.requireNonNull(tls, "tls"),
-                new RefusalLog(LOG));
+                new RefusalLog(LOG, logClock));
     }
 
     // ---- groups ----------------------------------------------------------------------------------------------------

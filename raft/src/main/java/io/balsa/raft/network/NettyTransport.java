@@ -12,6 +12,7 @@ import io.balsa.raft.storage.KnownPeers;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** The connections between the servers of a process that has a single group, and the transport of that group. Thread-safe. */
 public final class NettyTransport extends NettyGroupTransports implements Transport {
@@ -33,7 +34,8 @@ public final class NettyTransport extends NettyGroupTransports implements Transp
                 ProtocolVersions.CURRENT,
                 Tls.NONE,
                 NetworkThreads.ofNode(self.nodeId().value()),
-                true);
+                true,
+                System::nanoTime);
     }
 
     /** A transport on shared threads, which this object does not close. */
@@ -45,7 +47,7 @@ public final class NettyTransport extends NettyGroupTransports implements Transp
             KnownPeers knownPeers,
             Tls tls,
             NetworkThreads threads) {
-        this(self, bind, peers, limits, knownPeers, ProtocolVersions.CURRENT, tls, threads, false);
+        this(self, bind, peers, limits, knownPeers, ProtocolVersions.CURRENT, tls, threads, false, System::nanoTime);
     }
 
     NettyTransport(
@@ -57,8 +59,9 @@ public final class NettyTransport extends NettyGroupTransports implements Transp
             ProtocolVersions versions,
             Tls tls,
             NetworkThreads threads,
-            boolean ownsThreads) {
-        super(self, bind, peers, limits, knownPeers, versions, tls, threads, ownsThreads);
+            boolean ownsThreads,
+            LongSupplier logClock) {
+        super(self, bind, peers, limits, knownPeers, versions, tls, threads, ownsThreads, logClock);
         group = onlyGroup();
         peers.forEach(this::setPeer);
     }

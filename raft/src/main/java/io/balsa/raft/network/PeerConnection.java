@@ -156,6 +156,7 @@ final class PeerConnection {
     void close() {
         closed = true;
         execute(() -> {
+            all.refusals().forget(peer.value());
             cancelNextAttempt();
             if (current != null) {
                 current.close();
@@ -192,7 +193,8 @@ final class PeerConnection {
                         failed(
                                 "UNKNOWN_HOST",
                                 "its host name " + to.host() + " can't be resolved",
-                                ConnectFailure.ofUnknownHost(to.host()));
+                                ConnectFailure.ofUnknownHost(to.host()),
+                                true);
                     } else {
                         connect(new InetSocketAddress(plan.choose(addresses), to.port()));
                     }
@@ -222,7 +224,7 @@ final class PeerConnection {
                 current = null;
                 noteDisks(HelloReply.getDefaultInstance());
                 String reason = ConnectFailure.of(done.cause(), timeoutMillis);
-                failed("UNREACHABLE", reason, reason);
+                failed("UNREACHABLE", reason, reason, true);
             }
         });
     }
@@ -247,16 +249,19 @@ final class PeerConnection {
      * @param reason a word for the kind of failure, see {@link RefusalLog#warn}
      * @param text for the log
      * @param plain for users, without terms of the protocol
+     * @param isTransient whether a restart or a membership change also causes it. Even the host name of a pod is unknown while it restarts
      */
-    private void failed(String reason, String text, String plain) {
+    private void failed(String reason, String text, String plain, boolean isTransient) {
         connecting = false;
         if (!closed) {
             rememberObstacle(plain);
-            all.refusals()
-                    .warn(
-                            peer.value(),
-                            reason + " " + target,
-                            "can't connect to node " + peer + " at " + target + ": " + text);
+            String kind = reason + " " + target;
+            String line = "can't connect to node " + peer + " at " + target + ": " + text;
+            if (isTransient) {
+                all.refusals().warnIfLasting(peer.value(), kind, line);
+            } else {
+                all.refusals().warn(peer.value(), kind, line);
+            }
             scheduleNextAttempt();
         }
     }
@@ -315,6 +320,8 @@ final class PeerConnection {
         private boolean excluded;
         /** Whether the hello lacked a mark that the directory has now. */
         private boolean isOutdated;
+        /** Whether the peer rejects this server because of a removal or a rejoin. */
+        private boolean isMembershipChange;
         /** The reason that the peer gave, for users; empty if it gave none. */
         private Optional<String> refusal = Optional.empty();
 
@@ -376,6 +383,11 @@ final class PeerConnection {
             noteDisks(reply);
             all.meetSuccessor(peer, reply, target);
             excluded = all.refused(peer, reply, text);
+            isMembershipChange = switch (reply.getVerdict()) {
+                case REMOVED -> true;
+                case WRONG_NODE, DUPLICATE_NODE -> PeerHandshake.isSuccessor(reply.getNodeId(), peer.value());
+                default -> false;
+            };
         }
 
         @Override
@@ -388,14 +400,14 @@ final class PeerConnection {
             if (isOutdated) {
                 connecting = false;
                 scheduleNextAttempt();
-            } else if (excluded) {
+            } else if (excluded && !isMembershipChange) {
                 // The groups were told, and log it once for all peers.
                 connecting = false;
                 rememberObstacle(refusal.orElse(text));
                 LOG.debug("node {} refuses this server: {}", peer, text);
                 scheduleNextAttempt();
             } else {
-                failed(reason, text, refusal.orElse(text));
+                failed(reason, text, refusal.orElse(text), isMembershipChange || HandshakeDialer.isTransient(reason));
             }
         }
     }

@@ -93,22 +93,25 @@ final class PeerGate {
                     "the handshake of a server must contain a store id and a boot id of " + NodeIdentity.ID_BYTES
                             + " bytes");
         }
+        boolean wantsPredecessor = PeerHandshake.isSuccessor(self.nodeId().value(), hello.getWantedNodeId());
         if (peer.equals(self.nodeId())) {
+            boolean isItself = Arrays.equals(bootId, self.bootId());
             return refuse(
-                    host,
-                    HelloReply.Verdict.DUPLICATE_NODE,
-                    Arrays.equals(bootId, self.bootId())
-                            ? whyConnectedToItself(hello)
-                            : "this server is itself node " + peer);
+                            host,
+                            HelloReply.Verdict.DUPLICATE_NODE,
+                            isItself ? whyConnectedToItself(hello) : "this server is itself node " + peer)
+                    .transientIf(isItself && wantsPredecessor);
         }
         if (!hello.getWantedNodeId().isEmpty()
                 && !hello.getWantedNodeId().equals(self.nodeId().value())) {
             // Before anything else is done: an accepted connection would replace the one that the caller has to this
             // node.
-            return refuse(peer.value(), HelloReply.Verdict.WRONG_NODE, whyWrong(hello));
+            return refuse(peer.value(), HelloReply.Verdict.WRONG_NODE, whyWrong(hello))
+                    .transientIf(wantsPredecessor);
         }
         if (removed.contains(peer)) {
-            return refuse(peer.value(), HelloReply.Verdict.REMOVED, introductions.removed(peer));
+            return refuse(peer.value(), HelloReply.Verdict.REMOVED, introductions.removed(peer))
+                    .transientIf(true);
         }
         Connected present = connected.get(peer);
         boolean taken = present != null && !Arrays.equals(present.bootId(), bootId) && isAlive(present);
@@ -124,8 +127,14 @@ final class PeerGate {
         Optional<Introductions.Objection> objection =
                 introductions.objectionToBootstrap(peer, bootstrap).or(() -> introductions.meet(peer, introduction));
         if (objection.isPresent()) {
+            // This is how an empty node learns that it must rejoin. It warns by itself if that needs an operator.
+            boolean startsRejoin = objection.get().verdict() == HelloReply.Verdict.OTHER_DIRECTORY
+                    && (hello.getFounding() || hello.getJoining());
             return refuse(
-                    peer.value(), objection.get().verdict(), objection.get().text());
+                            peer.value(),
+                            objection.get().verdict(),
+                            objection.get().text())
+                    .transientIf(startsRejoin);
         }
         HelloReply accepted = reply.toBuilder()
                 .setFounding(introductions.isFounding())

@@ -51,6 +51,18 @@ final class PeerHandshake {
                 .build();
     }
 
+    /** Whether the server that responds has rejoined under the name of the wanted one, whose ID stays in use until it is replaced. */
+    static boolean isSuccessor(String responding, String wanted) {
+        try {
+            NodeId there = NodeId.of(responding);
+            return there.isOnNewDisk()
+                    && !responding.equals(wanted)
+                    && there.name().equals(NodeId.of(wanted).name());
+        } catch (IllegalArgumentException noId) {
+            return false;
+        }
+    }
+
     /** The data directory of a server that connects to this one. */
     static Introduction introduction(Hello hello) throws MalformedFrameException {
         return introduction(

@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.WarningGrace;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * Logs why connections are refused or closed. A refused peer connects again and again, and must not fill the log. So each reason is
  * logged once an hour for each peer, up to a limit for each peer and for all peers. Further messages are logged at level debug.
- * Thread-safe.
+ * A failure that restarts and membership changes also cause is logged at INFO, and is a warning only once it lasts. Thread-safe.
  */
 final class RefusalLog {
     static final int MAX_REASONS_OF_ONE = 16;
@@ -23,9 +24,14 @@ final class RefusalLog {
     /** Texts that differ only in numbers, such as the size of a frame, count as the same reason. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]+");
 
+    private record Episode(long beganNanos, long seenNanos) {}
+
+    private record Cause(String peer, String reason) {}
+
     private final Log logger;
     private final LongSupplier nanoTime;
     private final Map<String, Set<String>> reasons = new HashMap<>();
+    private final Map<Cause, Episode> episodes = new HashMap<>();
     private int count;
     private long beganNanos;
 
@@ -53,6 +59,46 @@ final class RefusalLog {
         } else {
             logger.warn("{}{}", text, verdict.hint);
         }
+    }
+
+    /** For a peer that this process keeps dialing: the failure lasts until {@link #forget}, however long an attempt takes. */
+    void warnIfLasting(String peer, String reason, String text) {
+        logTransient(new Cause(peer, reason), text, Long.MAX_VALUE);
+    }
+
+    /** For attempts that may stop without a success: the failure lasts only while it recurs. */
+    void warnIfRecurring(String peer, String reason, String text) {
+        logTransient(new Cause(peer, reason), text, WarningGrace.NANOS);
+    }
+
+    private void logTransient(Cause cause, String text, long maxGapNanos) {
+        switch (observe(cause, maxGapNanos)) {
+            case NEW -> logger.info("{}", text);
+            case RECENT -> logger.debug("{}", text);
+            case LASTING -> warn(cause.peer, cause.reason, text);
+        }
+    }
+
+    private enum Age {
+        NEW,
+        RECENT,
+        LASTING
+    }
+
+    private synchronized Age observe(Cause cause, long maxGapNanos) {
+        long now = nanoTime.getAsLong();
+        Episode episode = episodes.get(cause);
+        if (episode != null && now - episode.seenNanos <= maxGapNanos) {
+            episodes.put(cause, new Episode(episode.beganNanos, now));
+            return now - episode.beganNanos < WarningGrace.NANOS ? Age.RECENT : Age.LASTING;
+        }
+        episodes.values().removeIf(old -> now - old.seenNanos >= PERIOD_NANOS);
+        if (episodes.size() == MAX_REASONS) {
+            // So many failures are no normal event, and the warnings are limited.
+            return Age.LASTING;
+        }
+        episodes.put(cause, new Episode(now, now));
+        return Age.NEW;
     }
 
     private enum Verdict {
@@ -89,8 +135,9 @@ final class RefusalLog {
         return ofPeer.size() == MAX_REASONS_OF_ONE ? Verdict.LAST_OF_PEER : Verdict.LOGGED;
     }
 
-    /** The connection to this peer works again, so its next problem is logged. */
+    /** The connection to this peer works again or is no longer needed, so its next problem is logged. */
     synchronized void forget(String peer) {
         reasons.remove(peer);
+        episodes.keySet().removeIf(cause -> cause.peer.equals(peer));
     }
 }

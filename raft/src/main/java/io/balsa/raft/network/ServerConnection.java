@@ -300,7 +300,12 @@ final class ServerConnection implements LinkConnection {
                 return;
             }
             if (!isSpare) {
-                dialer.refusals.warn(address.toString(), reason, "can't use " + address + ": " + text);
+                String line = "can't use " + address + ": " + text;
+                if (HandshakeDialer.isTransient(reason)) {
+                    dialer.refusals.warnIfRecurring(address.toString(), reason, line);
+                } else {
+                    dialer.refusals.warn(address.toString(), reason, line);
+                }
             }
             boolean isFull = reason.equals(HelloReply.Verdict.TOO_MANY_CLIENTS.name());
             failed(text, isFull ? SERVER_FULL_MILLIS : limits.retryMillis());

@@ -1,6 +1,8 @@
 package io.balsa.raft.network;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslClosedEngineException;
+import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
@@ -30,6 +32,17 @@ final class TlsFailure {
     /** Whether the failure comes from TLS at all. */
     static boolean isOfTls(Throwable failure) {
         return find(failure, SSLException.class).isPresent();
+    }
+
+    /** The other side has closed the connection without an objection, as a process does when it stops. */
+    static boolean isDisconnect(Throwable failure) {
+        if (!isOfTls(failure)) {
+            return find(failure, IOException.class).isPresent();
+        }
+        return find(failure, SslClosedEngineException.class).isPresent()
+                || messageOf(failure).contains("Received close_notify during handshake")
+                // A side that closes before it has the keys of TLS 1.3 sends its two-byte alert unencrypted.
+                || messageOf(failure).contains("AEAD cipher fragment (2)");
     }
 
     /** The message of the JDK. */

@@ -41,6 +41,8 @@ final class HealthView implements HostMonitor.Member {
     /** The members whose zones were last checked. Used by the driver only. */
     private Configuration checked = Configuration.EMPTY;
 
+    private volatile boolean isStarting = true;
+
     HealthView(RaftNode node, NodeDescription description, NodeLife life) {
         this.node = node;
         this.life = life;
@@ -55,6 +57,9 @@ final class HealthView implements HostMonitor.Member {
 
     /** Called by the driver while it is awake, so a group that sleeps in good health costs its host's monitor nothing. */
     void announce() {
+        if (isStarting && driver.observed().leader().isPresent()) {
+            isStarting = false;
+        }
         if (!description.metadata.isEmpty() && !checked.equals(node.members())) {
             checked = node.members();
             host.ifPresent(monitor -> monitor.checkZones(this));
@@ -82,6 +87,11 @@ final class HealthView implements HostMonitor.Member {
                 || ((now.role() == Role.LEADER || now.leader().isEmpty())
                         && node.exclusion().isEmpty()
                         && !isInFullContact());
+    }
+
+    @Override
+    public boolean isStarting() {
+        return isStarting;
     }
 
     private boolean isInFullContact() {

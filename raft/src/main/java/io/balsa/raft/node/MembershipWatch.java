@@ -43,6 +43,8 @@ final class MembershipWatch {
 
     private Configuration members = Configuration.EMPTY;
     private boolean removed;
+    /** Whether the log has named this server as a member during this run. */
+    private boolean wasMember;
     /** Gives the data directory another id. Empty if this server can't come back under its name. */
     private Optional<Runnable> becomeNewDisk = Optional.empty();
     /** Remembers the members for a later run that may have lost the data. */
@@ -205,6 +207,7 @@ final class MembershipWatch {
         update(() -> {
             members = nowMembers;
             removed = nowRemoved;
+            wasMember |= nowMembers.isMember(self);
             return false;
         });
     }
@@ -273,6 +276,11 @@ final class MembershipWatch {
         return leaves.isPresent();
     }
 
+    /** A server that starts with the data of a removed member is a mistake. If one keeps running after its removal, its connections warn. */
+    private synchronized boolean isOrderlyRemoval(Exclusion why) {
+        return why.reason() == Exclusion.Reason.REMOVED && (commands.isHostOfManyGroups() || (removed && wasMember));
+    }
+
     private boolean update(BooleanSupplier change) {
         boolean result;
         Optional<Exclusion> before;
@@ -300,7 +308,11 @@ final class MembershipWatch {
             onChange.run();
         }
         if (before.isEmpty() && after.isPresent()) {
-            LOG.warn("{}", after.get().detail());
+            if (isOrderlyRemoval(after.get())) {
+                LOG.info("{}", after.get().detail());
+            } else {
+                LOG.warn("{}", after.get().detail());
+            }
             if (leaves()) {
                 becomeNewDisk.get().run();
                 mustStartAgain = true;

@@ -8,10 +8,13 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.CapturedLog;
+import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.memory.LocalNetwork;
 import io.balsa.raft.memory.LocalTransport;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.ForwardingTransport;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberCommands;
@@ -136,6 +139,36 @@ class MemberReconcilerTest {
                 dropped,
                 list.charAt(1) == '+' ? List.of() : voters,
                 Announcement.namesOf(workersOf(fields[0])));
+    }
+
+    /** A node that knows its leader is receiving a snapshot, which may take long. */
+    @ParameterizedTest
+    @CsvSource({"a, false, 1", "a, true, 0", "3, false, 0"})
+    void aRejoinThatDoesNotBeginWarnsOnceWithItsRemedy(char node, boolean knowsLeader, int warnings) {
+        start("123");
+        NodeStatus waiting = new NodeStatus(
+                "test",
+                id(node),
+                Role.FOLLOWER,
+                0,
+                knowsLeader ? Optional.of(new LeaderHint(id('1'), "")) : Optional.empty(),
+                Configuration.EMPTY,
+                0,
+                0,
+                0,
+                1,
+                0,
+                List.of(),
+                Optional.of(new Exclusion(Exclusion.Reason.WAITING, "the remedy")));
+        try (CapturedLog log = new CapturedLog(MemberReconciler.class)) {
+            nanos = WarningGrace.NANOS - 1;
+            reconciler.tick(waiting, bytes -> {});
+            assertThat(log.levelsOf("the remedy")).isEmpty();
+            nanos++;
+            reconciler.tick(waiting, bytes -> {});
+            reconciler.tick(waiting, bytes -> {});
+            assertThat(log.levelsOf("the remedy")).hasSize(warnings).allMatch("WARN"::equals);
+        }
     }
 
     private void assertOutcome(String change, String pending) {

@@ -12,6 +12,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.port.Obstacle;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,7 @@ class NettyTransportHandshakeTest {
 
     private final NetworkThreads threads = NetworkThreads.ofNode("handshake-test");
     private final List<AutoCloseable> open = new ArrayList<>();
+    private final AtomicLong logNanos = new AtomicLong();
     private CapturedWarnings warnings;
 
     @BeforeEach
@@ -68,8 +71,8 @@ class NettyTransportHandshakeTest {
 
     private NettyTransport transport(
             NodeIdentity identity, Map<NodeId, HostAndPort> peers, KnownPeers known, ProtocolVersions versions) {
-        NettyTransport transport =
-                new NettyTransport(identity, ANY_PORT, peers, LIMITS, known, versions, Tls.NONE, threads, false);
+        NettyTransport transport = new NettyTransport(
+                identity, ANY_PORT, peers, LIMITS, known, versions, Tls.NONE, threads, false, logNanos::get);
         open.add(transport);
         return transport;
     }
@@ -365,7 +368,8 @@ class NettyTransportHandshakeTest {
                 ProtocolVersions.CURRENT,
                 Tls.NONE,
                 threads,
-                false);
+                false,
+                logNanos::get);
         open.add(b);
         RecordingReceiver received = new RecordingReceiver();
         b.start(received);
@@ -406,6 +410,8 @@ class NettyTransportHandshakeTest {
         Configuration both = Configuration.of(List.of(A, B));
         a.updateMembers(both);
         a.updateMembers(new Configuration(List.of(A), List.of(), List.of(), List.of(B), Map.of()));
+        await().until(() -> !atB.refusals.isEmpty());
+        logNanos.addAndGet(WarningGrace.NANOS);
         awaitOneWarning("REMOVED, node b was removed from this cluster");
         await().untilAsserted(() -> assertThat(atB.refusals)
                 .first()
@@ -606,6 +612,9 @@ class NettyTransportHandshakeTest {
         connect(a, C, c);
         a.start(new RecordingReceiver());
         awaitDelivery(a, A, C, atC);
+        // The second attempt begins after the first is logged.
+        await().until(() -> a.obstacle(B).filter(why -> why.attempts() > 1).isPresent());
+        logNanos.addAndGet(WarningGrace.NANOS);
         awaitOneWarning("its host name no-such-host.invalid can't be resolved");
         assertThat(a.obstacle(B)).map(Obstacle::reason).contains("no such host: no-such-host.invalid");
     }

@@ -35,7 +35,8 @@ class PeerPortBadInputTest extends BadInputContract {
                 ProtocolVersions.CURRENT,
                 Tls.NONE,
                 threads,
-                true);
+                true,
+                System::nanoTime);
         transport.start(new RecordingReceiver());
     }
 

@@ -10,6 +10,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.storage.KnownPeers;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +42,7 @@ class TlsNodesTest {
     private final NetworkThreads threads = NetworkThreads.ofNode("tls-test");
     private final CapturedWarnings warnings = new CapturedWarnings();
     private final RecordingReceiver received = new RecordingReceiver();
+    private final AtomicLong logNanos = new AtomicLong();
     private TestCertificates certificates;
 
     @BeforeEach
@@ -68,8 +71,11 @@ class TlsNodesTest {
                 Map.of(),
                 TransportLimits.DEFAULT,
                 KnownPeers.inMemory(),
+                ProtocolVersions.CURRENT,
                 Tls.open(options),
-                threads);
+                threads,
+                false,
+                logNanos::get);
         open.add(transport);
         transport.start(received);
         return transport;
@@ -110,6 +116,11 @@ class TlsNodesTest {
     @Tag("case-89")
     void aNodeWithTlsDoesNotFallBackToPlainText() {
         connect("test", Optional.of(certificates.node("a")), Optional.empty());
+        awaitWarning("TLS, which this port does not take");
+        // To the side with TLS, it first looks like a node that stops.
+        await().until(() ->
+                open.get(1).obstacle(B).filter(why -> why.attempts() > 1).isPresent());
+        logNanos.addAndGet(WarningGrace.NANOS);
         awaitWarning("can't connect to node b", "does its configuration have the section tls?");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.CapturedLog;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.Refusal;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a server knows that it may not take part in its group. */
@@ -51,6 +53,23 @@ class MembershipWatchTest {
         });
         assertThat(membership.exclusion()).contains(told.get(0));
         assertThat(membership.isBarred()).as("it counts for no majority").isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"while it runs, INFO", "before its start, WARN", "while it was down, WARN"})
+    void aRemovalIsAWarningOnlyForAServerThatStartsAfterIt(String when, String level) {
+        try (CapturedLog log = new CapturedLog(MembershipWatch.class)) {
+            if (!when.equals("before its start")) {
+                membership.observe(MEMBERS, false);
+            }
+            if (when.equals("while it was down")) {
+                membership.refused(N1, refusal(Refusal.Kind.REMOVED));
+            } else {
+                membership.observe(
+                        new Configuration(List.of(N1, N2), List.of(), List.of(), List.of(N3), Map.of()), true);
+            }
+            assertThat(log.levelsOf("stop this node")).containsExactly(level);
+        }
     }
 
     /** Two servers that were both down when they were removed know nothing of each other's removal. */

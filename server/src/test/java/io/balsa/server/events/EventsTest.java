@@ -42,6 +42,7 @@ class EventsTest {
             Map.entry("members", "n1,n2,n3"),
             Map.entry("outgoing", "none"),
             Map.entry("term", "3"),
+            Map.entry("starting", "false"),
             Map.entry("stateMegabytes", "0"),
             Map.entry("connections", "0"),
             Map.entry("rejected", "0"),
@@ -97,6 +98,7 @@ class EventsTest {
     /** The lines that the node writes when it is looked at in these seconds. */
     private List<String> linesAt(int... seconds) {
         written.clear();
+        cluster.setStarting(Boolean.parseBoolean(look.get("starting")));
         Set<NodeId> silent = nodes("members");
         silent.removeAll(nodes("reaches"));
         HostUsage.Disk disk = new HostUsage.Disk(number("freeDiskMegabytes") << 20, 100 * GIB);

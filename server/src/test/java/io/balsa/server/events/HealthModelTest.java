@@ -64,7 +64,7 @@ class HealthModelTest {
         log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
-        logger.setLevel(Level.WARN);
+        logger.setLevel(Level.INFO);
         for (NodeTrio.Kind kind : NodeTrio.Kind.values()) {
             NodeTrio trio = new NodeTrio(kind, directory);
             trios.add(trio);
@@ -187,7 +187,8 @@ class HealthModelTest {
             trio.raft(i).awaitReady(NodeTrio.WAIT);
         }
         expectForOperators(trio, false, trio.name(2));
-        expectLogged("node " + trio.name(2) + " has not answered for");
+        // It becomes a warning only later; see EventsTest.
+        expectLogged(Level.INFO, "node " + trio.name(2) + " has not answered for");
         RaftNode closed = trio.raft(1);
         trio.stop(1);
         assertThat(closed.nodeState().status()).isEqualTo(NodeState.Status.STOPPED);
@@ -227,8 +228,13 @@ class HealthModelTest {
     }
 
     private void expectLogged(String text) {
+        expectLogged(Level.WARN, text);
+    }
+
+    private void expectLogged(Level minimum, String text) {
         await(text).until(() -> log.list.stream()
-                .anyMatch(line -> line.getFormattedMessage().contains(text)));
+                .anyMatch(line -> line.getLevel().isGreaterOrEqual(minimum)
+                        && line.getFormattedMessage().contains(text)));
     }
 
     /** Returns the output of the command. */

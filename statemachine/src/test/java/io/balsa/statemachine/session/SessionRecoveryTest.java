@@ -3,6 +3,10 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
@@ -11,6 +15,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.client.engine.Dependents;
+import io.balsa.statemachine.client.engine.SessionSuccession;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Result;
@@ -26,6 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A session during and after outages of any length, in virtual time. */
 class SessionRecoveryTest {
@@ -67,6 +73,33 @@ class SessionRecoveryTest {
     private void loseConnection() {
         cluster.cutOff(true);
         time.advance(OUTAGE_MILLIS);
+    }
+
+    @Test
+    void aFirstSessionThatWaitsForItsClusterWarnsOnlyIfThatLasts() {
+        Logger logger = (Logger) LoggerFactory.getLogger(SessionSuccession.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        session.detach();
+        other.detach();
+        cluster.cutOff(true);
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        ClientSession early = ClientSession.open(
+                cluster.client(),
+                () -> {},
+                SessionOptions.builder().openInBackground(true).build(),
+                time);
+        try {
+            time.advance(29_000);
+            assertThat(log.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO);
+            time.advance(31_000);
+            assertThat(log.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN);
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+            early.detach();
+        }
     }
 
     /** The servers can't be reached for longer than the session lives. Their replicated clock goes on or stands still. */

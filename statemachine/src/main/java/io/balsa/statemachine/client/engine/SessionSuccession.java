@@ -6,6 +6,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
@@ -60,6 +61,8 @@ public final class SessionSuccession {
     private boolean isDenied;
     /** The time for the next log message that there is no first session yet. */
     private long nextReminderNanos;
+
+    private boolean hasLoggedWait;
 
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     private boolean opening;
@@ -308,6 +311,11 @@ public final class SessionSuccession {
         isDenied = Failures.unwrap(cause) instanceof AccessDeniedException;
         if (wasOpen()) {
             LOG.debug("no session could be opened after session {} yet: {}", present.id(), failure);
+        } else if (!closed && !isDenied && runtime.nanoTime() - presentSinceNanos < WarningGrace.NANOS) {
+            if (!hasLoggedWait) {
+                hasLoggedWait = true;
+                LOG.info("{}; the application goes on, and its session opens as soon as the cluster answers", reason());
+            }
         } else if (!closed && runtime.nanoTime() - nextReminderNanos >= 0) {
             nextReminderNanos = runtime.nanoTime() + REMIND_NANOS;
             LOG.warn(

@@ -90,7 +90,7 @@ final class CapacityRules {
                 node,
                 "the replicated state takes " + mebibytes(size.bytes()) + " of the " + mebibytes(size.maxBytes())
                         + " MiB that node " + node
-                        + " has for it. When it is full, the cluster refuses new values. Delete keys or service instances, or"
+                        + " has for it. When it is full on a voter, the cluster refuses new values. Delete keys or service instances, or"
                         + " restart each node with a larger heap (-Xmx) or a higher state.max_bytes");
     }
 

@@ -593,6 +593,7 @@ public final class CatalogCalls {
             Name name = catalog.name(call.group);
             name.heard.clear();
             name.settled = null;
+            name.hasCall = true;
             catalog.ask(name);
             call.roundTrip = catalog.roundTrips.begin();
             calls.add(call);

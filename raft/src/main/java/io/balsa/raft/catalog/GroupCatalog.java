@@ -416,22 +416,19 @@ public final class GroupCatalog {
             if (retries || !name.known.equals(name.saved.incarnation())) {
                 advance(name);
             }
-            boolean isAgreed = retries;
+            boolean maySettle = retries;
             for (NodeId peer : peers) {
-                if (!name.isAgreedBy(peer)) {
-                    resend(peer, name);
-                    isAgreed = false;
+                if (name.isAgreedBy(peer)) {
+                    continue;
+                }
+                if (name.isIdleTombstone()) {
+                    windowTo(peer).send(name);
+                } else {
+                    send(peer, name, true);
+                    maySettle = false;
                 }
             }
-            name.settled = isAgreed && hasNoStepDue(name) ? name.known : null;
-        }
-    }
-
-    private void resend(NodeId peer, Name name) {
-        if (name.isIdleTombstone()) {
-            windowTo(peer).send(name);
-        } else {
-            send(peer, name, true);
+            name.settled = maySettle && hasNoStepDue(name) ? name.known : null;
         }
     }
 

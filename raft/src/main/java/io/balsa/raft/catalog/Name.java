@@ -39,7 +39,7 @@ final class Name {
     /** Whether the saved entry was corrupt. It may have been a promise, so the host stores nothing until the others have responded. */
     boolean isForgotten;
 
-    /** The same object as {@link #known} while no step is due and all peers agree. Ticks skip such a name, so idle groups cost little. */
+    /** The same object as {@link #known} while no step is due and each peer agrees, or is left to its {@link TombstoneWindow}. Ticks skip such a name, so idle groups cost little. */
     Incarnation settled;
 
     Configuration applied = Configuration.EMPTY;

@@ -1,10 +1,11 @@
 package io.balsa.raft.catalog;
 
 import io.balsa.raft.core.NodeId;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Resends tombstones to one peer, as fast as it responds. All are due after a start or a change of hosts, and calls and live groups would queue
@@ -15,19 +16,24 @@ final class TombstoneWindow {
 
     private final GroupCatalog catalog;
     private final NodeId peer;
-    private final Set<Name> queued = new LinkedHashSet<>();
+    private final Set<Name> queued;
     private final Set<Name> inFlight = new HashSet<>();
     private boolean isAdvancing;
 
     TombstoneWindow(GroupCatalog catalog, NodeId peer) {
         this.catalog = catalog;
         this.peer = peer;
+        // One exchange serves both hosts, so they start at opposite ends and meet in the middle.
+        Comparator<Name> order = Comparator.comparing(name -> name.group);
+        this.queued = new TreeSet<>(catalog.self.compareTo(peer) < 0 ? order : order.reversed());
     }
 
     /** Starts a round of retries. Unless responses still advance the queue, what is in flight counts as lost. */
     void retry() {
         if (!isAdvancing) {
+            queued.addAll(inFlight);
             inFlight.clear();
+            fill();
         }
         isAdvancing = false;
     }
@@ -37,6 +43,7 @@ final class TombstoneWindow {
         return isAdvancing;
     }
 
+    /** Sends it in its turn, and again until the peer responds. */
     void send(Name name) {
         if (!inFlight.contains(name)) {
             queued.add(name);

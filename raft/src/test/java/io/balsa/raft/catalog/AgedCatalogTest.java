@@ -75,12 +75,14 @@ class AgedCatalogTest {
     void aChangeOfHostsOutlastsItsTimeoutWhileTombstonesAdvance() {
         cluster.tick(40);
         restartWithTombstones(first);
-        CompletableFuture<Void> call = first.remove(N2);
+        Host third = cluster.start(NodeId.of("n3"), IDS, true);
+        CompletableFuture<Void> call = first.hostCalls.add(third.id, "n3:7000");
         for (int left = 1_000; left > 0 && !call.isDone(); left--) {
             tickAfter(Duration.ofMillis(600));
         }
 
         assertThat(call).isCompleted();
+        assertThat(third.catalog.names()).hasSize(TOMBSTONES);
         assertThat(Duration.ofNanos(cluster.nanos)).isGreaterThan(Duration.ofSeconds(20));
     }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.core.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -110,7 +111,9 @@ public final class VersionVector {
 
     /** The entries of a run, and of the earlier runs of its node. */
     VersionVector upTo(Replica last) {
-        return of(last.node()).onlyIf(replica -> replica.run() <= last.run());
+        List<Dot> entries = entriesOf(last.node());
+        entries.removeIf(entry -> entry.replica().run() > last.run());
+        return EMPTY.withAll(entries);
     }
 
     /** The entries of one node. */
@@ -201,14 +204,22 @@ public final class VersionVector {
                         && allDeparted.of(dot.replica().node()).stream().anyMatch(entry -> covers(dot, entry));
             }
         }
-        VersionVector others = new VersionVector(
-                kept.stream().map(Dot::replica).toArray(Replica[]::new),
-                kept.stream().mapToLong(Dot::number).toArray(),
-                DepartedRuns.NONE);
+        VersionVector others = ofSorted(kept);
         return new VersionVector(
                 others.replicas,
                 others.numbers,
                 coversDeparted ? allDeparted.onlyIf(entry -> !others.contains(entry)) : allDeparted);
+    }
+
+    private static VersionVector ofSorted(Collection<Dot> entries) {
+        Replica[] replicas = new Replica[entries.size()];
+        long[] numbers = new long[entries.size()];
+        int at = 0;
+        for (Dot entry : entries) {
+            replicas[at] = entry.replica();
+            numbers[at++] = entry.number();
+        }
+        return new VersionVector(replicas, numbers, DepartedRuns.NONE);
     }
 
     private static boolean covers(Dot later, Dot earlier) {

@@ -3,10 +3,13 @@ package io.balsa.statemachine.access;
 import com.google.protobuf.ByteString;
 import io.balsa.statemachine.proto.PasswordHash;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /** Hashes passwords and makes tokens. The cluster stores only hashes. */
 public final class Secrets {
@@ -31,7 +34,7 @@ public final class Secrets {
         return PasswordHash.newBuilder()
                 .setIterations(ITERATIONS)
                 .setSalt(ByteString.copyFrom(salt))
-                .setHash(ByteString.copyFrom(Pbkdf2.derive(password, salt, ITERATIONS, HASH_BYTES)))
+                .setHash(ByteString.copyFrom(derive(password, salt, ITERATIONS, HASH_BYTES)))
                 .build();
     }
 
@@ -50,7 +53,20 @@ public final class Secrets {
     public static boolean matches(PasswordHash hash, String password) {
         byte[] expected = hash.getHash().toByteArray();
         return MessageDigest.isEqual(
-                expected, Pbkdf2.derive(password, hash.getSalt().toByteArray(), hash.getIterations(), expected.length));
+                expected, derive(password, hash.getSalt().toByteArray(), hash.getIterations(), expected.length));
+    }
+
+    private static byte[] derive(String password, byte[] salt, int iterations, int bytes) {
+        PBEKeySpec description = new PBEKeySpec(password.toCharArray(), salt, iterations, bytes * Byte.SIZE);
+        try {
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
+                    .generateSecret(description)
+                    .getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has PBKDF2 with HMAC-SHA-512", e);
+        } finally {
+            description.clearPassword();
+        }
     }
 
     /** A new random token. */

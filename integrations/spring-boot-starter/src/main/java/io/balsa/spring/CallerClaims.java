@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -19,23 +20,27 @@ final class CallerClaims {
     private static final Method GET_REQUEST = ClassUtils.isPresent(REQUESTS, null)
             ? ReflectionUtils.findMethod(ClassUtils.resolveClassName(REQUESTS, null), "getRequestAttributes")
             : null;
+    /** The classes between a pooled thread and its tasks. */
+    private static final Pattern POOL = Pattern.compile(
+            "(java|jdk|sun|io.micrometer|org.quartz|org.springframework.(aop|cglib|core|scheduling|security|transaction|util))\\.");
 
     /** By table. */
     final Map<String, Task> lastReaders = new ConcurrentHashMap<>();
 
     private final boolean isRequest = !(identity() instanceof Thread);
-    private final boolean isMainThread = Thread.currentThread().getName().equals("main");
     private final Deque<Claim> claims = new ArrayDeque<>();
     private volatile WeakReference<SessionImplementor> outermost = new WeakReference<>(null);
     private volatile boolean isOutermostBound;
+    private volatile String entryPoint;
 
     /**
-     * Tokens of the scopes during which a pooled thread takes no other task.
+     * What tells the tasks of a pooled thread apart.
      *
-     * @param session of the outermost session
-     * @param call of the outermost call under a lock or leadership, or null
+     * @param session the outermost one
+     * @param call a token of the outermost call under a lock or leadership, or null
+     * @param entryPoint the method that the thread or its pool has called
      */
-    record Task(Object session, Object call) {}
+    record Task(WeakReference<SessionImplementor> session, Object call, String entryPoint) {}
 
     /**
      * @param lock null without one
@@ -58,16 +63,33 @@ final class CallerClaims {
         if (session == null || session.isClosed() || (session != current && !isOutermostBound)) {
             outermost = new WeakReference<>(current);
             isOutermostBound = PersistenceContexts.boundSessions().contains(current);
+            entryPoint = isRequest ? "" : findEntryPoint();
         }
-        return new Task(outermost, CurrentLock.outermostCall());
+        return new Task(outermost, CurrentLock.outermostCall(), entryPoint);
     }
 
-    /** Whether one of this caller's claims belongs to that task. The thread alone proves that only for the main thread, which is in no pool. */
+    private static String findEntryPoint() {
+        var frames = StackWalker.getInstance().walk(all -> all.toList());
+        int i = frames.size() - 1;
+        while (POOL.matcher(frames.get(i).getClassName()).lookingAt()) {
+            i--;
+        }
+        return frames.get(i).getClassName() + "." + frames.get(i).getMethodName();
+    }
+
+    /** A session that the application has opened itself links the claims from its entry point, until it is closed. */
+    boolean isOfReader(Claim claim, Task task) {
+        SessionImplementor session = task.session.get();
+        return isOfTask(claim, task)
+                || (session != null && !session.isClosed() && claim.task.entryPoint.equals(task.entryPoint));
+    }
+
+    /** Two runs of one method look alike, so the entry point suffices only for an unlocked compare-and-set, with which a worker takes a job. */
     boolean isOfTask(Claim claim, Task task) {
         return isRequest
                 || claim.task.session == task.session
                 || (task.call != null && claim.task.call == task.call)
-                || (isMainThread && claim.isConditional && claim.lock == null);
+                || (claim.task.entryPoint.equals(task.entryPoint) && claim.isConditional && claim.lock == null);
     }
 
     synchronized void add(Claim claim) {

@@ -66,13 +66,11 @@ final class ClaimDetector {
         }
     }
 
-    /** A method under a lock may have got its entity from another thread. */
+    /** A worker may have got its entity from another thread. */
     private static boolean mayHaveEntity(CallerClaims caller, Claim claim, Target target, SessionImplementor session) {
         Task reader = caller.lastReaders.get(target.table);
-        return (reader != null && caller.isOfTask(claim, reader))
-                || (!target.type.isVersioned()
-                        && (claim.lock() != null
-                                || (target.isConditional && claim.task().call() != null)))
+        return (reader != null && caller.isOfReader(claim, reader))
+                || (!target.type.isVersioned() && (claim.lock() != null || target.isConditional))
                 || EntityRefresh.managed(session, 0).anyMatch(target.type.getMappedClass()::isInstance);
     }
 }

@@ -39,8 +39,8 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
                         .distinct()
                         .flatMap(caller -> caller.all().stream()
                                 .filter(claim -> readIn == null
-                                        || caller.isOfTask(claim, readIn)
-                                        || caller.isOfTask(claim, saving)
+                                        || (caller == reader && caller.isOfReader(claim, readIn))
+                                        || (caller == here && caller.isOfTask(claim, saving))
                                         || (claim.lock() != null && isCallers(claim.lock(), readUnder))))
                         .toList(),
                 writtenIn);
@@ -131,7 +131,10 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
             return fitting;
         }
         ClaimedTable claimed = fitting.get(0).transaction().claimed.get(table);
-        String proof = claimed.wasWrittenBy(fitting.stream().map(Claim::sql).toList(), session);
-        return RowWriters.matches(session, type, table, id, proof) ? fitting : List.of();
+        String proof = claimed.wasWrittenBy(fitting.stream().map(Claim::sql).toList(), names, session);
+        if (!RowWriters.matches(session, type, table, id, proof)) {
+            claimed.unproven.add(List.of(id, names));
+        }
+        return claimed.unproven.contains(List.of(id, names)) ? List.of() : fitting;
     }
 }

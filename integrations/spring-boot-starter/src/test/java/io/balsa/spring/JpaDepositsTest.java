@@ -321,14 +321,20 @@ class JpaDepositsTest extends OneNodeTest {
                             assertThat(statementsOf("balance = 1")).isOne();
                             assertThat(statementsOf("balance = balance + 1")).isOne();
                             assertThat(statementsOf("note = 'b'")).isOne();
-                            assertThat(statementsOf("note = 'c'", "note = 'b'")).isOne();
                             inRequest(() -> {
                                 find();
                                 assertThat(statementsOf("balance = 1")).isOne();
                                 // The first claim also finds out whether the database supports the query.
                                 set("note = 'b'");
-                                assertThat(statementsOf("note = 'c'")).isEqualTo(4);
+                                assertThat(statementsOf("note = 'c'")).isEqualTo(2);
                             });
+                            assertThat(statementsOf("note = 'd'", "note = 'c'")).isEqualTo(2);
+                            statements.set(0);
+                            teller.unlocked(() -> {
+                                set("note = 'e'", "note = 'd'");
+                                find();
+                            });
+                            assertThat(statements).hasValue(3);
                         },
                         task -> new Thread(task).start())
                 .join();

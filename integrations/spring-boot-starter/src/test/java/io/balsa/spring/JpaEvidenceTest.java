@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The forms of queries and updates after which a difference does, or does not, prove another writer. */
 @Tag("slow")
@@ -59,13 +59,12 @@ class JpaEvidenceTest extends BillingTest {
         return entities.find(Customer.class, 1L);
     }
 
-    /** Its session stays open, as if it were suspended, so the test's updates may be its claims. */
+    /** Its session stays open, so the test's unconditional updates may be its claims. */
     private Customer findInOpenSession() {
         closeSession();
-        openSession = BankTest.openInView(entities.getEntityManagerFactory());
+        openSession = entities.getEntityManagerFactory().createEntityManager();
         Customer customer = openSession.find(Customer.class, 1L);
         openSession.clear();
-        TransactionSynchronizationManager.unbindResource(entities.getEntityManagerFactory());
         return customer;
     }
 
@@ -542,7 +541,7 @@ class JpaEvidenceTest extends BillingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"main", "session", "transaction", "lock", "leadership"})
+    @ValueSource(strings = {"none", "session", "transaction", "lock", "leadership"})
     void aTaskMayReadClaimAndSave(String scope) {
         Supplier<Object> program = () -> {
             Customer customer = find();
@@ -558,8 +557,70 @@ class JpaEvidenceTest extends BillingTest {
                             case "leadership" -> asLeader(program);
                             default -> program.get();
                         },
-                        task -> new Thread(task, scope).start())
+                        task -> new Thread(task).start())
                 .join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "save", "neither"})
+    void aPooledClaimMustShareItsTaskWithTheReadOrTheSave(String shared) throws Exception {
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+        try {
+            Customer customer = pool.submit(() -> {
+                        Customer read = find();
+                        if (shared.equals("read")) {
+                            claim();
+                        }
+                        return read;
+                    })
+                    .get();
+            pool.submit(() -> shared.equals("neither") ? claim() : 0).get();
+            customer.status = "done";
+            pool.submit(() -> {
+                        if (shared.equals("save")) {
+                            claim();
+                        }
+                        return catchThrowable(() -> save(customer));
+                    })
+                    .get();
+        } finally {
+            pool.shutdown();
+        }
+        assertThat(find().status).isEqualTo(shared.equals("neither") ? "claimed" : "done");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"claimed, false", "cancelled, true"})
+    void aRowThatDoWorkHasTouchedIsNotOverwritten(String theirs, boolean claimsTwice) {
+        Customer customer = find();
+        other.update("UPDATE customer SET status = ?", theirs);
+        String claim = "update Customer set status = 'claimed' where status = 'new'";
+        unlocked.call(null, () -> {
+            bulk(claim);
+            entities.unwrap(Session.class).doWork(connection -> {
+                try (var touch = connection.createStatement()) {
+                    touch.execute("UPDATE customer SET deleted = false");
+                }
+            });
+            return claimsTwice ? bulk(claim) : 0;
+        });
+        customer.status = "done";
+        assertRejected(customer);
+        // The first attempt's rollback has erased the row's cmin.
+        assertRejected(customer);
+    }
+
+    @Test
+    void jdbcAfterAClaimStaysInItsTransaction() {
+        assertThatThrownBy(() -> unlocked.call(null, () -> {
+                    claim();
+                    unlocked.callInNewTransaction(null, () -> jdbc.update("DELETE FROM tag"));
+                    jdbc.update("DELETE FROM wish");
+                    return jdbc.update("UPDATE customer SET balance = 1 / balance");
+                }))
+                .hasMessageContaining("division by zero");
+        assertThat(jdbc.queryForList("TABLE tag")).isEmpty();
+        assertThat(jdbc.queryForList("TABLE wish")).hasSize(2);
     }
 
     @Test
@@ -803,10 +864,10 @@ class JpaEvidenceTest extends BillingTest {
     void aWorkerMayClaimWhatAnotherThreadHasRead() {
         Customer customer = find();
         customer.status = "done";
-        onNewThread(() -> asLeader(() -> {
+        onNewThread(() -> {
             bulk("update Customer set status = 'claimed' where status = 'new'");
             return save(customer);
-        }));
+        });
         assertThat(find().status).isEqualTo("done");
     }
 

@@ -115,8 +115,8 @@ public final class MemberRules {
         int voters = members.allVoters().size();
         long silentVoters = view.silent.stream().filter(members::isVoter).count();
         int tolerance = HealthVerdict.failureTolerance(members, view.silent);
-        String explanation = ". The cluster works with " + (voters - silentVoters) + " of " + voters
-                + " voters, and stops if " + (tolerance <= 0 ? "one more fails" : tolerance + 1 + " more fail")
+        String explanation = ". The cluster has a quorum with " + (voters - silentVoters) + " of " + voters
+                + " voters, and loses it if " + (tolerance <= 0 ? "one more fails" : tolerance + 1 + " more fail")
                 + ". Start node " + voter + ", or replace it if its machine is lost: docs/membership.md";
         return Reading.warning(Part.CONTACT, voter.value(), voter, "node " + voter + " does not answer" + explanation)
                 .loggedAfter(

@@ -4,7 +4,6 @@ import io.balsa.raft.health.RequestPolicy;
 import io.balsa.raft.port.Health;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.List;
-import java.util.Optional;
 
 /** Shows a {@link CapManager} to its node's health. Thread-safe. */
 record CapPolicy(CoordinationNode node, CapManager manager) implements RequestPolicy {
@@ -14,12 +13,5 @@ record CapPolicy(CoordinationNode node, CapManager manager) implements RequestPo
                 ? List.of()
                 : new CapFindings(manager.options(), manager.state(), node.members(), node.reachableMembers())
                         .list(Refusals.ofDegraded(manager).isPresent());
-    }
-
-    @Override
-    public Optional<String> outage() {
-        return CapData.isNeeded(manager.options().rules())
-                ? Optional.empty()
-                : Refusals.of(manager, ConsistencyLevel.EVENTUAL, false);
     }
 }

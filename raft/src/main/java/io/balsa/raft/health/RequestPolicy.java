@@ -3,7 +3,6 @@ package io.balsa.raft.health;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.port.Health;
 import java.util.List;
-import java.util.Optional;
 
 /** Settings by which a node rejects requests that Raft would serve. Health finds them among the node's services. No method may block. */
 public interface RequestPolicy {
@@ -12,7 +11,4 @@ public interface RequestPolicy {
 
     /** The current findings of {@link PolicyRules}. */
     List<Health.Finding> findings();
-
-    /** Why the node serves neither reads nor writes; empty while it serves any. */
-    Optional<String> outage();
 }

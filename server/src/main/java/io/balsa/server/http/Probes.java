@@ -1,6 +1,5 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.health.RequestPolicy;
 import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.NotReadyException;
@@ -58,9 +57,6 @@ final class Probes {
         try {
             node.awaitReady(READY_TIMEOUT);
             return copy.obstacle(node.status())
-                    .or(() -> node.services()
-                            .get(RequestPolicy.NAME, RequestPolicy.class)
-                            .flatMap(RequestPolicy::outage))
                     .map(reason -> Page.sentence(UNAVAILABLE, "not ready: " + reason))
                     .orElse(Page.sentence(OK, "ready"));
         } catch (NotReadyException reason) {

@@ -57,8 +57,8 @@ class HealthOfSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"cap.consistency.write_consistency, all, 200", "cap.strategy, ca, 503"})
-    void aSettingThatNeedsAllVotersToleratesNoFailure(String key, String value, int readiness) throws IOException {
+    @CsvSource({"cap.consistency.write_consistency, all", "cap.strategy, ca"})
+    void aSettingThatNeedsAllVotersToleratesNoFailure(String key, String value) throws IOException {
         start(3, 0, number -> Map.of(key, value));
         expect(true, "need 3 working voters");
         assertThat(cluster.health().json()).containsEntry("survives", 0);
@@ -66,8 +66,8 @@ class HealthOfSettingsTest {
         cluster.stop(3);
         expect(false, "it reaches 2 of 3 nodes, and " + key + " is " + value + "; start or reconnect n3");
         assertThat(cluster.node(1).run("health", "--survives=0").exitCode()).isNotZero();
-        await().until(() -> cluster.node(1).node().status().leader().isPresent()
-                && statusOf(cluster.node(1), "/readyz") == readiness);
+        // A load balancer would otherwise cut off the renewals of held locks.
+        steadily().until(() -> statusOf(cluster.node(1), "/readyz") == 200);
     }
 
     @Test

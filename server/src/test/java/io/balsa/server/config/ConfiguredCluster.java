@@ -114,17 +114,11 @@ final class ConfiguredCluster implements AutoCloseable {
                     .isEqualTo("value\n");
             await("n" + number + " is ready").until(() -> statusOf(node, "/readyz") == 200);
             if (sharesMaps() && mergeStrategyOf(configs.get(number)).isPresent()) {
-                withinRateLimit(node, "map", "put", "flags", name, "on", TIMEOUT);
-                assertThat(withinRateLimit(node, "map", "get", "flags", name, TIMEOUT))
+                node.run("map", "put", "flags", name, "on", TIMEOUT).succeeded();
+                assertThat(node.run("map", "get", "flags", name, TIMEOUT).succeeded())
                         .isEqualTo("on\n");
             }
         });
-    }
-
-    /** Map commands leave it to their caller to wait for the rate limit. Any other failure counts. */
-    private static String withinRateLimit(ServedNode node, String... command) {
-        return await().until(() -> node.run(command), result -> !result.err().contains("RateLimited"))
-                .succeeded();
     }
 
     /** Whether all nodes keep the map and merge it alike, or none keeps it. */

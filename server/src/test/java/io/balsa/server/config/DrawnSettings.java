@@ -9,6 +9,9 @@ import java.util.TreeMap;
 
 /** Draws a node's settings from all keys of the example with the whole tree. They may contradict each other. */
 final class DrawnSettings {
+    /** With the default timeout, a busy host causes elections, which are failures that the test has not chosen. */
+    static final Map<String, String> BASE = Map.of("network.election_timeout", "2s");
+
     private static final Map<String, List<String>> VALUES = values();
 
     private DrawnSettings() {}
@@ -28,7 +31,7 @@ final class DrawnSettings {
 
     /** Sets about half of the keys. */
     static Map<String, String> draw(SplittableRandom random) {
-        Map<String, String> settings = new TreeMap<>();
+        Map<String, String> settings = new TreeMap<>(BASE);
         VALUES.forEach((key, values) -> {
             if (random.nextBoolean()) {
                 settings.put(key, values.get(random.nextInt(values.size())));

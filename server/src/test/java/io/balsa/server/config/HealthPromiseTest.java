@@ -90,7 +90,7 @@ class HealthPromiseTest {
         Collections.shuffle(order, new Random(random.nextLong()));
         Map<String, String> after = DrawnSettings.draw(random);
         Map<String, String> before =
-                rolledOut.size() == size || random.nextInt(3) == 0 ? Map.of() : DrawnSettings.draw(random);
+                rolledOut.size() == size || random.nextInt(3) == 0 ? DrawnSettings.BASE : DrawnSettings.draw(random);
         try (ConfiguredCluster cluster =
                 new ConfiguredCluster(directory.resolve("seed" + seed), voters, size - voters)) {
             dropRejected(cluster, before);

@@ -46,4 +46,9 @@ final class GroupServers implements MemberPoller.Servers {
     public void share(List<String> learned, List<String> forgotten) {
         links.updateHosts(learned, forgotten);
     }
+
+    @Override
+    public List<String> shared() {
+        return links.learnedHosts();
+    }
 }

@@ -126,13 +126,15 @@ class SlowQueryTest extends GroupFixture {
             CompletableFuture<?> unused = hung.read(any -> execute("n1", SLOW));
         }
         await(() -> runs.size() == ConcurrentReads.THREADS);
-        RaftGroupClient ofHung =
-                RaftGroupClient.builder(members.addresses.get("n1")).open();
-
-        open.add(ofHung);
-        await(() -> get(ofHung.query(ReadConsistency.LOCAL, Duration.ofSeconds(1), QUICK)
-                        .handle((answer, failure) -> String.valueOf(failure)))
-                .contains("all threads hang"));
+        await(() -> {
+            // A client that lives longer learns the other members, and is served by them.
+            try (RaftGroupClient ofHung =
+                    RaftGroupClient.builder(members.addresses.get("n1")).open()) {
+                return get(ofHung.query(ReadConsistency.LOCAL, Duration.ofSeconds(1), QUICK)
+                                .handle((answer, failure) -> String.valueOf(failure)))
+                        .contains("all threads hang");
+            }
+        });
         RaftGroupClient ofAll = RaftGroupClient.builder(
                         members.addresses.values().toArray(String[]::new))
                 .requestTimeout(TIMEOUT)

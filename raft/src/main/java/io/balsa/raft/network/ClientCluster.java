@@ -70,6 +70,7 @@ public final class ClientCluster {
     private volatile long lastRoundNanos;
     private volatile Runnable onChange = () -> {};
     private final RecentStores stores = new RecentStores(MAX_STORES);
+    private final ProbeLookups probeLookups = new ProbeLookups();
     private volatile boolean isCoordination;
     // Guarded by this.
     /** The server of the chosen cluster whose log reaches furthest; null before the choice. */
@@ -278,7 +279,8 @@ public final class ClientCluster {
      */
     public CompletableFuture<Optional<NodeId>> identify(String address, boolean hasCredentials) {
         HostAndPort server = HostAndPort.parse(address);
-        CompletableFuture<Optional<Handshake.Welcome>> greeting = threads.resolve(server.host())
+        CompletableFuture<Optional<Handshake.Welcome>> greeting = probeLookups
+                .add(() -> threads.resolve(server.host()))
                 .thenCompose(hosts -> !hasCredentials || Arrays.stream(hosts).allMatch(tls::isSecretTo)
                         ? Greeting.send(server, limits, tls, threads)
                         : CompletableFuture.completedFuture(Optional.empty()));

@@ -31,8 +31,10 @@ final class Greeting implements HandshakeDialer.Outcome {
             HostAndPort address, ServiceConnectionLimits limits, Tls tls, NetworkThreads threads) {
         Greeting greeting = new Greeting();
         threads.resolve(address.host()).whenComplete((addresses, failure) -> {
-            if (failure == null) {
-                greeting.connect(address, addresses[0], limits, tls, threads.nextLoop());
+            EventLoop loop = threads.nextLoop();
+            // The client may have closed during the lookup, and Netty would log an error.
+            if (failure == null && !loop.isShuttingDown()) {
+                greeting.connect(address, addresses[0], limits, tls, loop);
             } else {
                 greeting.answer.complete(Optional.empty());
             }

@@ -22,6 +22,7 @@ public final class GroupLinks implements AutoCloseable {
     private final Map<String, NettyRaftService> shared = new HashMap<>();
     private volatile Function<String, BooleanSupplier> sharesConnections = address -> () -> false;
     private volatile List<String> serving = List.of();
+    private volatile List<String> learned = List.of();
     private boolean isClosed;
 
     /** @param connector creates a connection to a group at an address */
@@ -44,14 +45,28 @@ public final class GroupLinks implements AutoCloseable {
         return new Link(address, group);
     }
 
-    /** The hosts that have served any group or are its members, newest first. Each of them redirects the clients of the other groups. */
+    /** The hosts that have served any group, newest first. Each of them redirects the clients of the other groups. */
     public List<String> hostsThatServed() {
         return serving;
     }
 
-    /** Changes {@link #hostsThatServed}. A host that is removed for one group returns with the next update of another. */
+    /** The hosts that the clients of any group have learned, newest first. */
+    public List<String> learnedHosts() {
+        return learned;
+    }
+
+    /** Changes {@link #learnedHosts}. A host that is removed for one group returns with the next update of another. */
     public synchronized void updateHosts(List<String> added, List<String> removed) {
-        serving = Stream.concat(added.stream(), serving.stream().filter(host -> !removed.contains(host)))
+        learned = updated(learned, added, removed);
+        serving = updated(serving, List.of(), removed);
+    }
+
+    private synchronized void served(String address) {
+        serving = updated(serving, List.of(address), List.of());
+    }
+
+    private static List<String> updated(List<String> hosts, List<String> added, List<String> removed) {
+        return Stream.concat(added.stream(), hosts.stream().filter(host -> !removed.contains(host)))
                 .distinct()
                 .limit(MAX_HOSTS)
                 .toList();
@@ -108,7 +123,7 @@ public final class GroupLinks implements AutoCloseable {
             if (!hasServed
                     && (response instanceof ClientResponse.Applied || response instanceof ClientResponse.Answer)) {
                 hasServed = true;
-                updateHosts(List.of(address), List.of());
+                served(address);
             }
         }
 

@@ -286,6 +286,14 @@ class ClientUsersTest {
     }
 
     @Test
+    void aProbeThatOutlivesItsClientDoesNotConnect() {
+        NetworkThreads closed = NetworkThreads.create("closed", 1);
+        closed.close();
+        assertThat(Greeting.send(new HostAndPort("127.0.0.1", serve()), Patience.CLIENT_LIMITS, Tls.NONE, closed))
+                .isCompletedWithValue(Optional.empty());
+    }
+
+    @Test
     void onlyLoopbackAddressesAreSecretInPlainText() throws UnknownHostException {
         assertThat(Tls.NONE.isSecretTo(InetAddress.getByAddress(new byte[] {127, 0, 1, 1})))
                 .isTrue();

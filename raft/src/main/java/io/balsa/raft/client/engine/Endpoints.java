@@ -45,6 +45,9 @@ public final class Endpoints {
     /** See {@link LearnedMembers#usable}. */
     private List<String> members = List.of();
 
+    /** See {@link MemberPoller.Servers#shared}. */
+    private Supplier<List<String>> shared = List::of;
+
     /** See {@link LearnedMembers#retired}. They are tried last, since each could add a timeout to every failover. */
     private List<String> retired = List.of();
 
@@ -97,6 +100,10 @@ public final class Endpoints {
     void setMembers(List<String> newMembers, List<String> newRetired) {
         members = newMembers;
         retired = newRetired;
+    }
+
+    void setShared(Supplier<List<String>> newShared) {
+        shared = newShared;
     }
 
     /** A copy. */
@@ -245,7 +252,11 @@ public final class Endpoints {
                         || members.contains(address)
                         || connected.containsKey(address)
                         || connected.size()
-                                < known.size() + learned.size() + found.get().size() + MAX_HINTED);
+                                < known.size()
+                                        + learned.size()
+                                        + found.get().size()
+                                        + shared.get().size()
+                                        + MAX_HINTED);
     }
 
     /** The servers to try, best first. */
@@ -277,6 +288,11 @@ public final class Endpoints {
         for (String address : found.get()) {
             if (!candidates.contains(address)) {
                 candidates.add(position++, address);
+            }
+        }
+        for (String address : shared.get()) {
+            if (!candidates.contains(address)) {
+                candidates.add(address);
             }
         }
         return withRetiredLast(candidates, first);

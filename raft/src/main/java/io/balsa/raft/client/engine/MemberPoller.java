@@ -69,6 +69,11 @@ public final class MemberPoller {
 
         /** Passes on to those clients what this one knows. */
         default void share(List<String> learned, List<String> forgotten) {}
+
+        /** The addresses that those clients have learned. */
+        default List<String> shared() {
+            return List.of();
+        }
     }
 
     private final Dispatcher dispatcher;
@@ -110,6 +115,7 @@ public final class MemberPoller {
         this.random = random;
         this.members = new LearnedMembers(endpoints.configured());
         this.offset = random.nextInt(Integer.MAX_VALUE);
+        endpoints.setShared(servers::shared);
     }
 
     /** Forgets the probes in flight, and schedules the next poll unless the client is closed. */

@@ -47,6 +47,7 @@ class MemberPollerTest implements MemberPoller.Servers {
     private boolean areOlder;
     private boolean redirects;
     private int clients = 1;
+    private List<String> shared = List.of();
     private RaftClient client;
 
     @AfterEach
@@ -74,6 +75,11 @@ class MemberPollerTest implements MemberPoller.Servers {
     @Override
     public int clients() {
         return clients;
+    }
+
+    @Override
+    public List<String> shared() {
+        return shared;
     }
 
     private void connect(String... addresses) {
@@ -280,6 +286,15 @@ class MemberPollerTest implements MemberPoller.Servers {
         timer.advance(POLL_MILLIS);
 
         assertThat(candidates()).contains("b");
+    }
+
+    @Test
+    void aCommandTriesConfiguredAddressesBeforeThoseThatOtherGroupsHaveLearned() {
+        shared = List.of("b");
+        connect("a");
+        client.giveUp(client.propose(new byte[1], TIMEOUT, false), "one round is enough");
+
+        assertThat(called).containsExactly("a", "b");
     }
 
     @Test

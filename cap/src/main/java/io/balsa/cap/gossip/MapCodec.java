@@ -136,21 +136,24 @@ public final class MapCodec {
         }
 
         private MapFrame.Vector vector(VersionVector vector) {
-            MapFrame.Vector.Builder written = MapFrame.Vector.newBuilder();
             cache.add(vector);
-            VersionVector explicit = vector;
-            if (cachedByReceiver.contains(vector.departedFingerprint())) {
-                written.setDeparted(vector.departedFingerprint());
-                explicit = vector.withoutDeparted();
-            }
-            explicit.forEach((replica, number) -> written.addRuns(run(replica)).addNumbers(number));
-            return written.build();
+            return cachedByReceiver.contains(vector.departedFingerprint())
+                    ? entries(vector.withoutDeparted())
+                            .setDeparted(vector.departedFingerprint())
+                            .build()
+                    : entries(vector).build();
+        }
+
+        private MapFrame.Vector.Builder entries(VersionVector vector) {
+            MapFrame.Vector.Builder written = MapFrame.Vector.newBuilder();
+            vector.forEach((replica, number) -> written.addRuns(run(replica)).addNumbers(number));
+            return written;
         }
 
         private MapFrame.Item item(MapMessage.Item item) {
             MapFrame.Item.Builder written = MapFrame.Item.newBuilder()
                     .setKey(item.key())
-                    .setHistory(vector(item.versions().history()));
+                    .setHistory(entries(item.versions().history()));
             for (Version version : item.versions().present()) {
                 MapFrame.Version.Builder one = MapFrame.Version.newBuilder()
                         .setRun(run(version.dot().replica()))
@@ -260,17 +263,21 @@ public final class MapCodec {
             return runs.get(number);
         }
 
-        private VersionVector vector(MapFrame.Vector vector) throws MalformedMessageException {
+        private List<Dot> entries(MapFrame.Vector vector) throws MalformedMessageException {
             require(vector.getRunsCount() == vector.getNumbersCount(), "another number of runs than of writes");
             require(vector.getRunsCount() <= runs.size(), "a run of a node twice");
             List<Dot> dots = new ArrayList<>(vector.getRunsCount());
             for (int i = 0; i < vector.getRunsCount(); i++) {
                 dots.add(dot(vector.getRuns(i), vector.getNumbers(i)));
             }
+            return dots;
+        }
+
+        private VersionVector vector(MapFrame.Vector vector) throws MalformedMessageException {
             Optional<VersionVector> departed =
                     vector.hasDeparted() ? cache.find(vector.getDeparted()) : Optional.of(VersionVector.EMPTY);
             hasCacheMiss |= departed.isEmpty();
-            VersionVector read = departed.orElse(VersionVector.EMPTY).withAll(dots);
+            VersionVector read = departed.orElse(VersionVector.EMPTY).withAll(entries(vector));
             cache.add(read);
             return read;
         }
@@ -295,7 +302,9 @@ public final class MapCodec {
 
         private MapMessage.Item item(MapFrame.Item item) throws MalformedMessageException {
             List<Version> present = new ArrayList<>(item.getVersionsCount());
-            VersionVector history = vector(item.getHistory());
+            // Otherwise a few bytes per key could each demand a copy of all cached entries.
+            require(!item.getHistory().hasDeparted(), "a fingerprint in the history of a key");
+            VersionVector history = VersionVector.EMPTY.withAll(entries(item.getHistory()));
             for (MapFrame.Version version : item.getVersionsList()) {
                 Dot dot = dot(version.getRun(), version.getNumber());
                 require(history.contains(dot), "a version that is missing in its history");

@@ -1,11 +1,13 @@
 package io.balsa.cap.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cap.gossip.core.MapMessage;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.Replica;
+import io.balsa.cap.proto.MapFrame;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,5 +156,18 @@ class DepartedMembersTest {
 
         assertThat(MapCodec.decode(bytes, A, caches.get(B))).contains(state);
         assertThat(MapCodec.decode(bytes, A, new DepartedCache())).isEmpty();
+    }
+
+    @Test
+    void aFingerprintInTheHistoryOfAKeyIsRejected() throws Exception {
+        leave(20, true);
+        MapFrame.Builder frame = MapFrame.parseFrom(MapCodec.encode(workersWrites.get(0))).toBuilder();
+        frame.getUpdatesBuilder()
+                .getItemsBuilder(0)
+                .getHistoryBuilder()
+                .setDeparted(replicas.get(B).seen().departedFingerprint());
+
+        assertThatThrownBy(() -> MapCodec.decode(frame.build().toByteArray(), A, caches.get(B)))
+                .hasMessageContaining("a fingerprint in the history of a key");
     }
 }

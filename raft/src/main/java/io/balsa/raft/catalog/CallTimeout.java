@@ -14,6 +14,7 @@ final class CallTimeout {
     private final long totalTicks;
     private long startNanos;
     private long ticks;
+    private long polls;
     private int maxOtherCalls;
 
     CallTimeout(CatalogHost host, Duration timeout) {
@@ -25,6 +26,7 @@ final class CallTimeout {
     void restart() {
         startNanos = host.nanoTime();
         ticks = 0;
+        polls = 0;
     }
 
     /** Counts the missed ticks. Call it before a poll, which can then tell that it is the last one. */
@@ -35,6 +37,7 @@ final class CallTimeout {
 
     /** Counts the current tick, after its poll. Returns whether the timeout has expired. */
     boolean tick() {
+        polls++;
         return ++ticks >= totalTicks;
     }
 
@@ -42,8 +45,8 @@ final class CallTimeout {
         return ticks + 1 >= totalTicks;
     }
 
-    /** Whether that many ticks have passed, or half of the timeout. */
-    boolean hasWaited(long maxTicks) {
-        return ticks >= Math.min(maxTicks, totalTicks / 2);
+    /** Whether the call was polled that often, or half of the timeout has passed. A missed tick has checked nothing. */
+    boolean hasWaited(long maxPolls) {
+        return polls >= maxPolls || ticks >= totalTicks / 2;
     }
 }

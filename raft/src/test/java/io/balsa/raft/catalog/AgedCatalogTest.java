@@ -137,4 +137,17 @@ class AgedCatalogTest {
         cluster.complete(first.create("a"));
         assertThat(second.catalog.roster()).isEqualTo(roster);
     }
+
+    @Test
+    void aStallSkipsTheCheckOfMembersOnlyAfterHalfOfTheTimeout() {
+        CallTimeout timeout = new CallTimeout(first, Duration.ofSeconds(30));
+
+        cluster.nanos += Duration.ofSeconds(8).toNanos();
+        timeout.catchUp(0);
+        assertThat(MembersCheck.isOverdue(timeout)).isFalse();
+
+        cluster.nanos += Duration.ofSeconds(8).toNanos();
+        timeout.catchUp(0);
+        assertThat(MembersCheck.isOverdue(timeout)).isTrue();
+    }
 }

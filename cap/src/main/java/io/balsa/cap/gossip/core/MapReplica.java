@@ -370,6 +370,7 @@ public final class MapReplica {
         if (peer == null) {
             return;
         }
+        Replica run = self();
         backlog.heard(from, message);
         if (message instanceof Digest digest) {
             peer.seen = digest.seen();
@@ -400,6 +401,11 @@ public final class MapReplica {
         } else if (message instanceof KeyState state
                 && state.item().map(keys::hasCapacityFor).orElse(true)) {
             learn(from, state);
+        }
+        if (!run.equals(self())) {
+            // The writes have new numbers, and callers may be waiting for them.
+            peers.values().forEach(each -> each.sent = 0);
+            flush();
         }
     }
 

@@ -185,4 +185,25 @@ class SynchronizationTest {
         assertThat(a.confirmed(2)).isEqualTo(3);
         assertThat(b.keys()).containsExactly("awaited");
     }
+
+    @ParameterizedTest
+    @EnumSource
+    void writesThatALaterRunRenumbersAreSentAtOnce(Synchronization synchronization) {
+        start(EACH_SECOND.withSynchronization(synchronization, 1_000));
+        for (int i = 0; i < 5; i++) {
+            a.put("k", new byte[1], 1);
+        }
+        a.flush();
+        pass(0);
+
+        VersionVector laterRun = VersionVector.of(new Dot(new Replica(A, 7), 1));
+        a.receive(B, new MapMessage.Digest(MapMessage.Purpose.CONFIRM, laterRun, 0, HybridTime.ZERO, 0));
+        pass(0);
+        assertThat(a.confirmed(2)).isEqualTo(1);
+
+        a.put("next", new byte[1], 1);
+        a.flush();
+        pass(0);
+        assertThat(a.confirmed(2)).isEqualTo(2);
+    }
 }

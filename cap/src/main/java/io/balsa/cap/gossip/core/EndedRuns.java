@@ -66,7 +66,7 @@ final class EndedRuns {
             // Further runs of the node do not matter: there may be a new one in each interval.
             Replica last = before != null ? before.last() : new Replica(node, Math.max(1, seen.latestRun(node)) - 1);
             VersionVector ended = seen.upTo(last);
-            if (leftOut.upTo(last).size() > 0 || !isComplete(last, ended, seen, peers)) {
+            if (leftOut.upTo(last).size() > 0 || !isComplete(last, ended, seen, hash, peers)) {
                 continue;
             }
             boolean isSame = before != null && before.writes().equals(ended);
@@ -99,14 +99,23 @@ final class EndedRuns {
     }
 
     /** Whether there is something to join, and no member has more of it than this node. */
-    private boolean isComplete(Replica last, VersionVector ended, VersionVector seen, Map<NodeId, MapPeer> peers) {
+    private boolean isComplete(
+            Replica last, VersionVector ended, VersionVector seen, long hash, Map<NodeId, MapPeer> peers) {
         if (seen.get(last) == VersionVector.ALL
                 || (ended.size() == 0 && index.runs(last.node(), last.run()).isEmpty())) {
             return false;
         }
         for (Map.Entry<NodeId, MapPeer> entry : peers.entrySet()) {
             MapPeer peer = entry.getValue();
-            if (peer.seen.get(last) == VersionVector.ALL || isGivenUp(peer, ended)) {
+            if (isGivenUp(peer, ended)) {
+                continue;
+            }
+            if (peer.seen.get(last) == VersionVector.ALL) {
+                // Its entry no longer says how many writes there were. Those that this copy has yet to fetch would
+                // count as removed.
+                if (peer.hash != hash) {
+                    return false;
+                }
                 continue;
             }
             VersionVector there = peer.seen.upTo(last);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What two nodes send each other, by how a map is synchronized. */
@@ -205,5 +207,48 @@ class SynchronizationTest {
         a.flush();
         pass(0);
         assertThat(a.confirmed(2)).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"DELTA, true", "DELTA, false", "SNAPSHOT, true", "SNAPSHOT, false", "FULL, true", "FULL, false"})
+    void aSlowFirstComparisonLosesNoKeyOfAnEndedRun(Synchronization synchronization, boolean hasWriterLeft) {
+        MapOptions options =
+                EACH_SECOND.withSynchronization(synchronization, 1_000).withMaxItems(2);
+        start(options);
+        NodeId writer = hasWriterLeft ? NodeId.of("gone") : B;
+        List<NodeId> former = hasWriterLeft ? List.of(writer) : List.of();
+        restartB(new Replica(writer, 2), options, List.of());
+        for (int i = 0; i < 30; i++) {
+            b.put("k" + i, new byte[1], 1);
+        }
+        pass(1_000);
+        restartB(new Replica(B, 3), options, former);
+        for (int i = 0; i < 15; i++) {
+            pass(1_000);
+        }
+        assertThat(a.seen().get(new Replica(writer, 2))).isEqualTo(VersionVector.ALL);
+
+        restartB(new Replica(B, 4), options, former);
+        for (int i = 0; i < 15; i++) {
+            millis += 1_000;
+            a.tick(millis);
+            b.tick(millis);
+            pass(a, A, b, new ArrayList<>());
+            pass(b, B, a, new ArrayList<>());
+        }
+        pass(1_000);
+        pass(1_000);
+
+        assertThat(a.keys()).hasSize(31).containsExactlyInAnyOrderElementsOf(b.keys());
+    }
+
+    private void restartB(Replica run, MapOptions options, List<NodeId> former) {
+        b = new MapReplica(run, options);
+        b.setMembers(List.of(A));
+        b.setFormer(former);
+        b.connected(A);
+        a.connected(B);
+        b.put("started", new byte[1], millis);
     }
 }

@@ -21,8 +21,15 @@ class ManualTest {
 
     @BeforeAll
     static void findSources() throws IOException {
-        for (String module :
-                List.of("raft", "statemachine", "lock", "discovery", "cap", "transaction", "verification/simulation")) {
+        for (String module : List.of(
+                "raft",
+                "statemachine",
+                "lock",
+                "discovery",
+                "cap",
+                "transaction",
+                "server",
+                "verification/simulation")) {
             try (Stream<Path> files = Files.walk(Repository.file(module + "/src"))) {
                 files.forEach(file -> SOURCES.computeIfAbsent(file.getFileName().toString(), name -> new ArrayList<>())
                         .add(file));

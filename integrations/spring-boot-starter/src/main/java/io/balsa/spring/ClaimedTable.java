@@ -34,12 +34,14 @@ final class ClaimedTable implements Synchronization {
                     .replace("{count}", COUNT);
     /** Another transaction's update overwrites {@code cmin}, even if it is rolled back, and {@code xmax} does not tell that from a row lock. */
     private static final String HAS_CMIN = "xmax::text IN ('0', xmin::text)";
-    /** The count can't tell a claim from a trigger that updates the same table. */
+    /** The count can't tell a claim from a trigger that updates the same table: by name, in an upsert or merge, or by a computed name. */
     private static final String NO_TRIGGER =
             """
             NOT (EXISTS (SELECT FROM pg_trigger WHERE (tgrelid = t.tableoid OR tgdeferrable) AND NOT tgisinternal)
                 AND EXISTS (SELECT FROM pg_class c, pg_proc WHERE c.oid IN (t.tableoid, pg_partition_root(t.tableoid))
-                    AND prosrc ~* ('update\\s+(only\\s+|)\\S*\\m' || relname || '\\M')))""";
+                    AND (prosrc ~* ('update\\s+(only\\s+|)\\S*\\m' || relname || '\\M')
+                        OR prosrc ~* ('into\\s+(only\\s+|)\\S*\\m' || relname || '\\M[^;]*\\mupdate\\s')
+                        OR prosrc ~* '[''$]\\s*update\\s+(only\\s+|)\\S*[%'']')))""";
 
     final String transactionId;
 

@@ -473,15 +473,27 @@ class JpaEvidenceTest extends BillingTest {
         }
     }
 
-    @Test
-    void aRowThatAClaimsTriggerHasTouchedIsNotOverwritten() {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+            false ; UPDATE customer SET deleted = false WHERE id = 1
+            true  ; UPDATE customer SET deleted = false WHERE id = 1
+            true  ; EXECUTE format('UPDATE %I SET deleted = false WHERE id = 1', TG_TABLE_NAME)
+            true  ; EXECUTE 'UPDATE ' || TG_TABLE_NAME || ' SET deleted = false WHERE id = 1'
+            true  ; INSERT INTO customer VALUES (1) ON CONFLICT (id) DO UPDATE SET deleted = false
+            """)
+    void aRowThatAClaimsTriggerHasTouchedIsNotOverwritten(boolean isLockedLater, String touch) {
         Customer customer = findInOpenSession();
         other.execute(
                 """
                 UPDATE customer SET status = 'claimed'; INSERT INTO customer VALUES (2, 0, 'new');
-                CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE customer SET deleted = false WHERE id = 1; RETURN NULL; END';
-                CREATE TRIGGER touch AFTER UPDATE OF status ON customer EXECUTE FUNCTION touch()""");
+                CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN %s; RETURN NULL; END$$;
+                CREATE TRIGGER touch AFTER UPDATE OF status ON customer EXECUTE FUNCTION touch()"""
+                        .formatted(touch));
         assertThat(claim()).isOne();
+        other.queryForList("SELECT FROM customer WHERE ? FOR UPDATE", isLockedLater);
         customer.status = "done";
         assertRejected(customer);
     }

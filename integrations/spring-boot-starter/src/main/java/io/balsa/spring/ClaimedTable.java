@@ -5,35 +5,30 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SessionImplementor;
 
 /**
  * Proves which rows of a table the claims of one transaction have written. A row's {@code xmin} is not enough, since a claim may have missed a row
  * that JDBC then touched. So PostgreSQL's count of updated rows must grow only during claims, or the row must be from the transaction's first
- * write. The count after such a first write is deferred until another statement may write, so a lone claim costs one query. Thread-safe.
+ * write. Thread-safe.
  */
 final class ClaimedTable implements Synchronization {
     private static final int MAX_COUNTED_CLAIMS = 1000;
-    private static final Pattern GENERATED_QUERY = Pattern.compile("select .*? from \\S+ \\w+\\d_0\\b");
     private static final String COUNT =
             "SELECT sum(pg_stat_get_xact_tuples_updated(id) + pg_stat_get_xact_tuples_deleted(id))";
     /** The count may include earlier transactions, so only a lock shows an earlier write. A row has the lower 32 bits of the transaction's id. */
     private static final String BEGIN =
             """
-            WITH t(id) AS (SELECT to_regclass(?)::oid UNION SELECT relid FROM pg_partition_tree(to_regclass(?))),
-                held AS (SELECT relation, mode FROM pg_lock_status() WHERE pid = pg_backend_pid() AND mode LIKE 'Row%')
-            {count}, array_agg(id)::text, txid_current_if_assigned() IS NULL AND NOT EXISTS (TABLE held),
+            WITH t(id) AS (SELECT to_regclass(?)::oid UNION SELECT relid FROM pg_partition_tree(to_regclass(?)))
+            {count}, array_agg(id)::text, txid_current_if_assigned() IS NULL,
                 current_setting('track_counts')::bool AND (txid_current_if_assigned() IS NULL OR NOT EXISTS (
-                    SELECT FROM held WHERE mode = 'RowExclusiveLock' AND relation IN (TABLE t))),
+                    SELECT FROM pg_lock_status() WHERE pid = pg_backend_pid() AND mode = 'RowExclusiveLock' AND relation IN (TABLE t))),
                 (txid_current() % 4294967296)::text
             FROM t HAVING NOT pg_is_in_recovery()"""
                     .replace("{count}", COUNT);
     /** Another transaction's update overwrites {@code cmin}, even if it is rolled back, and {@code xmax} does not tell that from a row lock. */
-    private static final String HAS_CMIN = "xmax::text IN ('0', xmin::text)";
+    private static final String IS_FIRST_WRITE = "cmin::text = '0' AND xmax::text IN ('0', xmin::text)";
     /** The count can't tell a claim from a trigger that updates the same table: by name, in an upsert or merge, or by a computed name. */
     private static final String NO_TRIGGER =
             """
@@ -50,13 +45,9 @@ final class ClaimedTable implements Synchronization {
     private final String firstWrite;
 
     private final Set<String> statements = new HashSet<>();
-    /** The ids and columns that have failed the proof. The rollback of their save erases {@code cmin}, so a retry might pass it. */
-    final Set<Object> unproven = ConcurrentHashMap.newKeySet();
-
     private Object count;
     private int claims;
     private boolean hasOnlyClaims;
-    private boolean isCountDeferred;
     /** Null once the transaction has completed. */
     private SessionImplementor session;
 
@@ -100,12 +91,6 @@ final class ClaimedTable implements Synchronization {
         hasOnlyClaims &= claims <= MAX_COUNTED_CLAIMS;
         if (hasOnlyClaims && session != null) {
             statements.add(sql);
-            isCountDeferred = claims == 1
-                    && firstWrite != null
-                    && session.doReturningWork(connection -> NextJdbcUse.watch(connection, this::readDeferredCount));
-            if (isCountDeferred) {
-                return;
-            }
             AfterClaim listener = (AfterClaim) session.getProperties().get(AfterClaim.class.getName());
             if (listener == null) {
                 listener = new AfterClaim();
@@ -113,19 +98,6 @@ final class ClaimedTable implements Synchronization {
                 session.addEventListeners(listener);
             }
             listener.running.add(this);
-        }
-    }
-
-    synchronized void beforeStatement(String sql) {
-        if (isCountDeferred && !GENERATED_QUERY.matcher(sql).lookingAt()) {
-            readDeferredCount();
-        }
-    }
-
-    private synchronized void readDeferredCount() {
-        if (isCountDeferred) {
-            isCountDeferred = false;
-            readCount();
         }
     }
 
@@ -138,7 +110,7 @@ final class ClaimedTable implements Synchronization {
 
     @Override
     public synchronized void beforeCompletion() {
-        if (hasOnlyClaims && !isCountDeferred) {
+        if (hasOnlyClaims) {
             Object expected = count;
             readCount();
             hasOnlyClaims = count != null && count.equals(expected);
@@ -151,36 +123,13 @@ final class ClaimedTable implements Synchronization {
     }
 
     /** An SQL condition under which one of these claims has written a row {@code t} whose last writer is this transaction. */
-    synchronized String wasWrittenBy(Collection<String> fitting, List<String> columns, SessionImplementor current) {
+    synchronized String wasWrittenBy(Collection<String> fitting, SessionImplementor current) {
         if (current == session) {
             beforeCompletion();
         }
-        String proof =
-                firstWrite != null && fitting.contains(firstWrite) ? "cmin::text = '0' AND " + HAS_CMIN : "false";
-        if (!hasOnlyClaims || !fitting.containsAll(statements)) {
-            return proof;
-        }
-        proof += " OR t.tableoid = ANY ('" + tableIds + "') AND " + NO_TRIGGER;
-        if (firstWrite == null) {
-            return proof;
-        }
-        // A deferred count includes the writes of Session.doWork, so the row itself must not contradict it.
-        return proof
-                + (claims == 1 ? " AND NOT " + HAS_CMIN : "")
-                + statements.stream()
-                        .map(sql -> literalsOf(sql, columns))
-                        .collect(Collectors.joining(" OR ", " AND (", ")"));
-    }
-
-    /** A condition for the rows that have the literals that a claim assigns. Its parameters are unknown. */
-    private static String literalsOf(String sql, List<String> columns) {
-        StringBuilder condition = new StringBuilder("true");
-        for (String column : columns) {
-            String value = new SqlText(sql).assignedTo(column);
-            if (value.matches("(?i)'(?!now')\\w*'|\\d+|true|false|null") && sql.contains(value)) {
-                condition.append(" AND " + column + " IS NOT DISTINCT FROM " + value);
-            }
-        }
-        return condition.toString();
+        return (firstWrite != null && fitting.contains(firstWrite) ? IS_FIRST_WRITE : "false")
+                + (hasOnlyClaims && fitting.containsAll(statements)
+                        ? " OR t.tableoid = ANY ('" + tableIds + "') AND " + NO_TRIGGER
+                        : "");
     }
 }

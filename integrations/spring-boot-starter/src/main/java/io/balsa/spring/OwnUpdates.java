@@ -131,10 +131,7 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
             return fitting;
         }
         ClaimedTable claimed = fitting.get(0).transaction().claimed.get(table);
-        String proof = claimed.wasWrittenBy(fitting.stream().map(Claim::sql).toList(), names, session);
-        if (!RowWriters.matches(session, type, table, id, proof)) {
-            claimed.unproven.add(List.of(id, names));
-        }
-        return claimed.unproven.contains(List.of(id, names)) ? List.of() : fitting;
+        String proof = claimed.wasWrittenBy(fitting.stream().map(Claim::sql).toList(), session);
+        return RowWriters.matches(session, type, table, id, proof) ? fitting : List.of();
     }
 }

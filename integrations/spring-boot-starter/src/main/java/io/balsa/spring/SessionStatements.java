@@ -68,7 +68,6 @@ final class SessionStatements {
 
         private void record(String sql, SessionImplementor session) {
             of(session).checkSchema(sql, session, twins);
-            TransactionOutcome.claimedTables().forEach(table -> table.beforeStatement(sql));
             if (session.getPersistenceContextInternal().isFlushing()) {
                 return;
             }

@@ -1,7 +1,5 @@
 package io.balsa.spring;
 
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -30,14 +28,6 @@ final class TransactionOutcome implements TransactionSynchronization {
         TransactionSynchronizationManager.registerSynchronization(outcome);
         outcome.resume();
         return outcome;
-    }
-
-    /** Those of the current transaction, if there is one. */
-    static Collection<ClaimedTable> claimedTables() {
-        return TransactionSynchronizationManager.getResource(TransactionOutcome.class)
-                        instanceof TransactionOutcome known
-                ? known.claimed.values()
-                : List.of();
     }
 
     @Override

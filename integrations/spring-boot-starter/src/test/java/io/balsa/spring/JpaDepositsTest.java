@@ -326,15 +326,15 @@ class JpaDepositsTest extends OneNodeTest {
                                 assertThat(statementsOf("balance = 1")).isOne();
                                 // The first claim also finds out whether the database supports the query.
                                 set("note = 'b'");
-                                assertThat(statementsOf("note = 'c'")).isEqualTo(2);
+                                assertThat(statementsOf("note = 'c'")).isEqualTo(4);
                             });
-                            assertThat(statementsOf("note = 'd'", "note = 'c'")).isEqualTo(2);
+                            assertThat(statementsOf("note = 'd'", "note = 'c'")).isEqualTo(4);
                             statements.set(0);
                             teller.unlocked(() -> {
                                 set("note = 'e'", "note = 'd'");
                                 find();
                             });
-                            assertThat(statements).hasValue(3);
+                            assertThat(statements).hasValue(5);
                         },
                         task -> new Thread(task).start())
                 .join();

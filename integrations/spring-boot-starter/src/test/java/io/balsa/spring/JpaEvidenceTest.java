@@ -601,6 +601,23 @@ class JpaEvidenceTest extends BillingTest {
         assertThat(find().status).isEqualTo(shared.equals("neither") ? "claimed" : "done");
     }
 
+    @Test
+    void aRowThatDoWorkHasTouchedIsNotOverwrittenAfterARowLock() {
+        Customer customer = find();
+        other.execute("UPDATE customer SET status = 'cancelled'");
+        unlocked.call(null, () -> {
+            bulkWith("update Customer set status = ?1 where status = 'new'", "claimed");
+            return entities.unwrap(Session.class).doReturningWork(connection -> {
+                try (var touch = connection.createStatement()) {
+                    return touch.execute("UPDATE customer SET deleted = false");
+                }
+            });
+        });
+        other.execute("SELECT FROM customer FOR UPDATE");
+        customer.status = "done";
+        assertRejected(customer);
+    }
+
     @ParameterizedTest
     @CsvSource({"claimed, false", "cancelled, true"})
     void aRowThatDoWorkHasTouchedIsNotOverwritten(String theirs, boolean claimsTwice) {

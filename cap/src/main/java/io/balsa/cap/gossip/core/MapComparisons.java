@@ -91,8 +91,22 @@ final class MapComparisons {
     }
 
     private void ask(MapComparison present) {
-        long[] hashes = present.isOfAll ? new long[0] : keys.hashes();
+        long[] hashes = present.isOfAll ? hashesToFetchAll(present.next) : keys.hashes();
         send.accept(present.with, new AskDifference(present.number, present.next, hashes));
+    }
+
+    /** Only buckets that are empty on both nodes match, and so cost no round trip. Without hashes, the peer sends the next bucket. */
+    private long[] hashesToFetchAll(int next) {
+        if (next >= KeyBuckets.COUNT || !keys.bucket(next).isEmpty()) {
+            return new long[0];
+        }
+        long[] hashes = keys.hashes();
+        for (int bucket = next; bucket < hashes.length; bucket++) {
+            if (!keys.bucket(bucket).isEmpty()) {
+                hashes[bucket] = ~hashes[bucket];
+            }
+        }
+        return hashes;
     }
 
     /** A question or its answer may have been lost. A node that stays silent makes room for the next one. */

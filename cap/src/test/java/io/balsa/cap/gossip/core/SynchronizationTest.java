@@ -93,6 +93,20 @@ class SynchronizationTest {
     }
 
     @Test
+    void aFullSynchronizationTakesNoRoundTripForEmptyBuckets() {
+        start(EACH_SECOND.withSynchronization(Synchronization.FULL, 1_000));
+        a.put("k", new byte[1], 1);
+        b.put("l", new byte[1], 1);
+        b.tick(1_000);
+        int roundTrips = 0;
+        while (pass(b, B, a, new ArrayList<>()) && pass(a, A, b, new ArrayList<>())) {
+            roundTrips++;
+        }
+        assertThat(b.keys()).containsExactlyInAnyOrder("k", "l");
+        assertThat(roundTrips).isLessThan(10);
+    }
+
+    @Test
     void theIntervalSaysWhenALostWriteIsSentAgain() {
         start(EACH_SECOND.withSynchronization(Synchronization.DELTA, 5_000));
         a.put("k", new byte[1], 1);

@@ -52,10 +52,11 @@ final class EndedRuns {
      *
      * @param seen what this node has seen
      * @param hash of this copy
+     * @param isFetching whether this copy is still fetching what the members have
      * @param peers all other members
      * @return the ended runs of which all members have all writes, as the entries that may take their place
      */
-    VersionVector complete(VersionVector seen, long hash, Map<NodeId, MapPeer> peers) {
+    VersionVector complete(VersionVector seen, long hash, boolean isFetching, Map<NodeId, MapPeer> peers) {
         leftOut = peers.values().stream().allMatch(peer -> peer.hash == hash)
                 ? VersionVector.EMPTY
                 : leftOut.beyond(seen);
@@ -67,6 +68,10 @@ final class EndedRuns {
             Replica last = before != null ? before.last() : new Replica(node, Math.max(1, seen.latestRun(node)) - 1);
             VersionVector ended = seen.upTo(last);
             if (leftOut.upTo(last).size() > 0 || !isComplete(last, ended, seen, hash, peers)) {
+                continue;
+            }
+            if (isFetching && heldBack(last, seen).size() > 0) {
+                // The writes before these may be in parts that are yet to come, and must not count as lost.
                 continue;
             }
             boolean isSame = before != null && before.writes().equals(ended);

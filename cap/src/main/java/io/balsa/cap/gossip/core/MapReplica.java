@@ -474,7 +474,7 @@ public final class MapReplica {
 
     /** Of writes that all members have seen, only one number for each node is kept. */
     private void joinEndedRuns() {
-        VersionVector complete = endedRuns.complete(seen(), hash(), peers);
+        VersionVector complete = endedRuns.complete(seen(), hash(), isIncomplete(), peers);
         endedRuns.shared(seen()).forEach(content::see);
         share(endedRuns.toShare(seen(), peers));
         peers.forEach(this::tellOfLaterRun);

@@ -244,17 +244,60 @@ class SynchronizationTest {
         assertThat(a.seen().get(new Replica(writer, 2))).isEqualTo(VersionVector.ALL);
 
         restartB(new Replica(B, 4), options, former);
+        passSlowly(15);
+        pass(1_000);
+        pass(1_000);
+
+        assertThat(a.keys()).hasSize(31).containsExactlyInAnyOrderElementsOf(b.keys());
+    }
+
+    @Test
+    void aSlowFirstComparisonLosesNoUnconfirmedKey() {
+        MapOptions options = EACH_SECOND.withMaxItems(2);
+        start(options);
+        for (int i = 0; i < 30; i++) {
+            a.put("a" + i, new byte[1], 1);
+            b.put("b" + i, new byte[1], 1);
+        }
+        // A has fetched most keys of B, but counts none as seen before the comparison ends.
+        passSlowly(40);
+        List<String> keys = a.keys();
+        assertThat(keys).hasSizeGreaterThan(40);
+        assertThat(a.seen().get(new Replica(B, 1))).isZero();
+
+        a.disconnected(B);
+        b = new MapReplica(new Replica(B, 2), options);
+        b.setMembers(List.of(A));
+        b.connected(A);
+        a.connected(B);
+        passSlowly(10);
+        b.put("started", new byte[1], millis);
+        passSlowly(3);
+        // A hears nothing for a while, so B is the first that could close the earlier run.
+        for (int i = 0; i < 5; i++) {
+            millis += 1_000;
+            a.tick(millis);
+            b.tick(millis);
+            pass(a, A, b, new ArrayList<>());
+            b.takeMessages();
+        }
         for (int i = 0; i < 15; i++) {
+            pass(1_000);
+        }
+
+        assertThat(a.keys()).containsAll(keys).containsExactlyInAnyOrderElementsOf(b.keys());
+        assertThat(b.seen().get(new Replica(B, 1))).isEqualTo(VersionVector.ALL);
+    }
+
+    /** Each interval has one round trip. */
+    private void passSlowly(int intervals) {
+        for (int i = 0; i < intervals; i++) {
             millis += 1_000;
             a.tick(millis);
             b.tick(millis);
             pass(a, A, b, new ArrayList<>());
             pass(b, B, a, new ArrayList<>());
         }
-        pass(1_000);
-        pass(1_000);
-
-        assertThat(a.keys()).hasSize(31).containsExactlyInAnyOrderElementsOf(b.keys());
     }
 
     private void restartB(Replica run, MapOptions options, List<NodeId> former) {

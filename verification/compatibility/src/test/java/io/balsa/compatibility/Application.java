@@ -18,6 +18,10 @@ final class Application {
             .toAbsolutePath()
             .normalize();
 
+    /** The local repository of the Maven that runs this test. */
+    static final Path REPOSITORY_OF_BUILD =
+            Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+
     /** What an application gets, with the directory of each. */
     private static final Map<String, String> ARTIFACTS = Map.of(
             "balsa-bom", "integrations/bom",
@@ -145,6 +149,9 @@ final class Application {
 
     /** The test is skipped if Maven can't download what it needs, except in continuous integration. */
     void runMaven(String... arguments) throws Exception {
+        if (!repository.equals(REPOSITORY_OF_BUILD)) {
+            reuseDownloads();
+        }
         // Maven runs for seconds, in which the optimizing compiler only takes CPU time.
         Files.writeString(
                 Files.createDirectories(directory.resolve(".mvn")).resolve("jvm.config"),
@@ -166,6 +173,24 @@ final class Application {
                     "Maven can't download what an application needs");
         }
         assertThat(exitCode).as(output).isZero();
+    }
+
+    /**
+     * Makes Maven copy the releases that this machine already has, and download only the others. An installed snapshot of Balsa is not
+     * offered, since it would hide an artifact that the application lacks.
+     */
+    private void reuseDownloads() throws IOException {
+        String source =
+                """
+                <id>downloaded</id>
+                <url>%s</url>
+                <releases><checksumPolicy>ignore</checksumPolicy></releases>
+                <snapshots><enabled>false</enabled></snapshots>
+                """
+                        .formatted(REPOSITORY_OF_BUILD.toUri().toString().replace("&", "&amp;"));
+        String repositories = "<repositories><repository>" + source + "</repository></repositories>"
+                + "<pluginRepositories><pluginRepository>" + source + "</pluginRepository></pluginRepositories>";
+        replace("pom.xml", Map.of("</project>", repositories + "</project>"));
     }
 
     Path classes() {

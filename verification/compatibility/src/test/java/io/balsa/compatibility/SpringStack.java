@@ -32,10 +32,8 @@ enum SpringStack {
      * @param modules further modules of Balsa
      */
     List<Path> classPath(Path directory, String profiles, String... modules) throws Exception {
-        Path repository =
-                Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
         Path resolved = directory.resolve("class-path");
-        new Application(directory, repository)
+        new Application(directory, Application.REPOSITORY_OF_BUILD)
                 .copyOf("verification/compatibility/src/test/applications/spring", versions)
                 .runMaven(
                         "-P" + profiles,

@@ -14,8 +14,8 @@ final class Chart {
             "Each panel has its own scale. Lines are 95 % confidence intervals. † Incomplete warm-up. ‡ The client may be the limit. § Busy while idle.";
 
     private static final int PANEL = 420;
-    private static final int LEFT = 150;
-    private static final int BAR = 190;
+    private static final int LEFT = 172;
+    private static final int BAR = 168;
     private static final int LINE = 18;
     private static final Pattern TITLE_LINE = Pattern.compile("\\S.{0,51}(?= |$)|\\S+");
 

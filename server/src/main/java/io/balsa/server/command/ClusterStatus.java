@@ -93,7 +93,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     /** The failure of a host of many groups, which is the only server that rejects a request for its status. */
     static final String NO_GROUP = "no group is selected";
 
-    private static final long PAUSE_MILLIS = 500;
+    static final long PAUSE_MILLIS = 500;
 
     /** Asks the nodes given by --cluster, and the leader that they name. */
     static ClusterStatus ask(Cluster cluster) {
@@ -134,20 +134,6 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                 .map(HostAndPort::parse)
                 .toList();
         return hosts.isEmpty() ? this : ask(new NodeAddresses(hosts, List.of()), nodes, ClusterStatus::silentLeader);
-    }
-
-    /** The latest members that a node reports. For one of many groups it waits for them, since a host's name may be the ID of a former replica. */
-    static Optional<Configuration> askMembers(Cluster cluster) {
-        long endNanos = System.nanoTime() + cluster.timeout().toNanos();
-        ClusterStatus view = ask(cluster, SHORT);
-        while (!cluster.group().isEmpty() && view.best().isEmpty()) {
-            if (view.isDenied() || endNanos - System.nanoTime() <= 0) {
-                view.requireAnyAnswer();
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
-            view = ask(cluster);
-        }
-        return view.best().map(NodeStatus::configuration);
     }
 
     /** Asks the nodes given by --cluster, and all members whose addresses they know. Waits for dead ones, too. */

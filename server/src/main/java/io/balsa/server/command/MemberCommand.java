@@ -171,7 +171,7 @@ public final class MemberCommand {
         NodeId host = nodeId(typed);
         return cluster.group().isEmpty()
                 ? host
-                : ClusterStatus.askMembers(cluster)
+                : CurrentMembers.ask(cluster)
                         .flatMap(members -> Move.nextReplicaOn(host, members))
                         .orElse(host);
     }
@@ -213,7 +213,7 @@ public final class MemberCommand {
      */
     private static NodeId present(Cluster cluster, String typed, Function<Configuration, List<NodeId>> among) {
         NodeId name = nodeId(typed);
-        List<NodeId> members = ClusterStatus.askMembers(cluster).map(among).orElse(List.of());
+        List<NodeId> members = CurrentMembers.ask(cluster).map(among).orElse(List.of());
         return members.contains(name)
                 ? name
                 : members.stream()

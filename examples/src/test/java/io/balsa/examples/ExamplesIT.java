@@ -153,8 +153,9 @@ class ExamplesIT {
         return await().atMost(PATIENCE).until(() -> example.descendants().toList(), instances -> instances.size() == 3);
     }
 
-    private int awaitExitCode() throws InterruptedException {
-        assertThat(example.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    private int awaitExitCode() throws InterruptedException, IOException {
+        boolean hasEnded = example.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(hasEnded).as("it ends, after%n%s", Files.readString(out)).isTrue();
         return example.exitValue();
     }
 

@@ -24,7 +24,8 @@ import org.h2.tools.Server;
 public final class SharedOutbox {
     private static final long POLL_MILLIS = 100;
     private static final int MAX_POLLS = 1_200;
-    private static final String MISSING = "SELECT COUNT(*) FROM outbox WHERE id NOT IN (SELECT id FROM delivered)";
+    private static final String MISSING =
+            "SELECT COUNT(*) FROM (SELECT id FROM outbox EXCEPT SELECT id FROM delivered)";
     private static final String STALE = "SELECT COUNT(*) FROM (SELECT token, MAX(token) OVER"
             + " (PARTITION BY part ORDER BY seq) AS newest FROM delivered) WHERE token < newest";
 

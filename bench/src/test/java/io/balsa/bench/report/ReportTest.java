@@ -129,9 +129,9 @@ class ReportTest {
     void aChartHasRoomForTheWholeInterval() {
         figures.rows.get(ROW).remove("redis");
 
-        // 1,000 ± 250 on a scale of 168 pixels that starts at 172.
+        // 1,000 ± 248 on a scale of 168 pixels that starts at 172.
         assertThat(Chart.draw(figures.rows).source())
-                .contains("M172 50h134", "M272 50H340", "ops/s, higher is better", Chart.LEGEND);
+                .contains("M172 50h135", "M274 50H340", "ops/s, higher is better", Chart.LEGEND);
     }
 
     @Test

@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -102,9 +103,18 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** The same with another timeout than the user's. */
     static ClusterStatus ask(Cluster cluster, Duration timeout) {
+        return ask(cluster, timeout, (view, nodes) -> view);
+    }
+
+    /** @param followUp completes the status with further requests on the same connections */
+    static ClusterStatus ask(
+            Cluster cluster,
+            Duration timeout,
+            BiFunction<ClusterStatus, Function<HostAndPort, RaftService>, ClusterStatus> followUp) {
         ClusterStatus answered = connected(cluster, timeout, nodes -> {
             ClusterStatus view = ask(cluster.resolve(), nodes, ClusterStatus::silentLeader);
-            return cluster.group().isEmpty() || !view.statuses().isEmpty() ? view : view.redirected(nodes);
+            return followUp.apply(
+                    cluster.group().isEmpty() || !view.statuses().isEmpty() ? view : view.redirected(nodes), nodes);
         });
         cluster.requireGroup();
         return answered;

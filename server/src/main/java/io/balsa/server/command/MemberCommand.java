@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,10 +62,12 @@ public final class MemberCommand {
                     String address,
             @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
+        NodeId name = nodeId(id);
+        String peerAddress = reachable(address);
         change(
                 cluster,
                 output,
-                () -> new MembershipChange.AddLearner(newMember(cluster, id), reachable(address)),
+                () -> new MembershipChange.AddLearner(newMember(cluster, name), peerAddress),
                 () -> id + " is a learner now; once it has caught up, `balsa member promote " + id + selection(cluster)
                         + "` lets it vote; " + listIt(cluster, id));
     }
@@ -77,7 +80,7 @@ public final class MemberCommand {
         change(
                 cluster,
                 output,
-                () -> new MembershipChange.Promote(promoted(cluster, id)),
+                () -> new MembershipChange.Promote(promoted(nodeId(id), CurrentMembers.ask(cluster))),
                 () -> id + " votes now; " + listIt(cluster, id));
     }
 
@@ -98,7 +101,8 @@ public final class MemberCommand {
         change(
                 cluster,
                 output,
-                () -> new MembershipChange.Remove(present(cluster, id, Configuration::members)),
+                () -> new MembershipChange.Remove(
+                        present(nodeId(id), CurrentMembers.ask(cluster), Configuration::members)),
                 () -> id + " is not a member any more, and "
                         + (cluster.group().isEmpty() ? "may be stopped" : "may close the group"));
         noteRejoin(cluster, output, id);
@@ -113,13 +117,16 @@ public final class MemberCommand {
             @Parameters(paramLabel = "NEW", description = "The learner to promote.") String replacement,
             @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
+        NodeId voter = nodeId(old);
+        NodeId learner = nodeId(replacement);
+        Optional<Configuration> members = CurrentMembers.ask(cluster);
         change(
                 cluster,
                 output,
                 () -> new MembershipChange.Replace(
-                        present(cluster, old, Configuration::voters), promoted(cluster, replacement)),
+                        present(voter, members, Configuration::voters), promoted(learner, members)),
                 () -> replacement + " votes now in place of " + old);
-        if (!nodeId(old).name().equals(nodeId(replacement).name())) {
+        if (!voter.name().equals(learner.name())) {
             noteRejoin(cluster, output, old);
         }
     }
@@ -167,8 +174,7 @@ public final class MemberCommand {
     }
 
     /** A group that returns to a host of many gets a new replica there, with an id of its own. */
-    private static NodeId newMember(Cluster cluster, String typed) {
-        NodeId host = nodeId(typed);
+    private static NodeId newMember(Cluster cluster, NodeId host) {
         return cluster.group().isEmpty()
                 ? host
                 : CurrentMembers.ask(cluster)
@@ -197,11 +203,11 @@ public final class MemberCommand {
     }
 
     /** The learner with this name; or else the voter, so that a finished promotion can be repeated. */
-    private static NodeId promoted(Cluster cluster, String typed) {
+    private static NodeId promoted(NodeId name, Optional<Configuration> current) {
         return present(
-                cluster,
-                typed,
-                members -> members.learners().stream().map(NodeId::name).anyMatch(typed::equals)
+                name,
+                current,
+                members -> members.learners().stream().map(NodeId::name).anyMatch(name.value()::equals)
                         ? members.learners()
                         : members.voters());
     }
@@ -211,9 +217,9 @@ public final class MemberCommand {
      *
      * @param among gives the members that can be meant
      */
-    private static NodeId present(Cluster cluster, String typed, Function<Configuration, List<NodeId>> among) {
-        NodeId name = nodeId(typed);
-        List<NodeId> members = CurrentMembers.ask(cluster).map(among).orElse(List.of());
+    private static NodeId present(
+            NodeId name, Optional<Configuration> current, Function<Configuration, List<NodeId>> among) {
+        List<NodeId> members = current.map(among).orElse(List.of());
         return members.contains(name)
                 ? name
                 : members.stream()

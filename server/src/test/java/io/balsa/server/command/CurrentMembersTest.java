@@ -7,17 +7,22 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.RaftService;
 import io.balsa.server.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The user names n2, which does not know yet that the leader n1 has removed it. */
@@ -30,15 +35,21 @@ class CurrentMembersTest {
 
     private final List<Duration> rounds = new ArrayList<>();
 
+    static Stream<Named<ClusterStatus>> withoutLeader() {
+        return Stream.of(
+                Named.of("a node knows the leader", view(removed(true))),
+                Named.of("no node knows a leader", view(removed(false))),
+                Named.of("no node responds", view()));
+    }
+
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true"})
-    void aSlowLeaderIsAwaitedLonger(boolean isGroup, boolean knowsLeader) {
+    @MethodSource("withoutLeader")
+    void aSlowLeaderIsAwaitedLonger(ClusterStatus early) {
         Optional<Configuration> members = CurrentMembers.ask(
-                patience -> {
-                    rounds.add(patience);
-                    return patience.toSeconds() < 3 ? view(removed(knowsLeader)) : view(removed(knowsLeader), leader());
+                wait -> {
+                    rounds.add(wait);
+                    return wait.toSeconds() < 3 ? early : view(removed(true), leader());
                 },
-                isGroup,
                 TIMEOUT);
 
         assertThat(members).contains(CURRENT);
@@ -46,18 +57,31 @@ class CurrentMembersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aSilentLeaderFailsTheCommand(boolean isGroup) {
-        assertThatThrownBy(() -> CurrentMembers.ask(patience -> view(removed(true)), isGroup, Duration.ZERO))
+    @MethodSource("withoutLeader")
+    void aSilentLeaderFailsTheCommand(ClusterStatus view) {
+        assertThatThrownBy(() -> CurrentMembers.ask(wait -> view, Duration.ZERO))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("nothing was changed");
     }
 
+    /** A node that knew no leader may have learned of one while the round waited for a frozen node. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anUnreachableLeaderIsAskedThroughAnotherNode(boolean knewLeader) {
+        assertThat(askThrough(removed(knewLeader), leader())).contains(CURRENT);
+    }
+
     @Test
-    void aClusterWithoutLeaderLeavesTheWaitToTheChange() {
-        assertThat(CurrentMembers.ask(patience -> view(removed(false)), false, Duration.ZERO))
-                .contains(STALE);
-        assertThat(CurrentMembers.ask(patience -> view(), false, Duration.ZERO)).isEmpty();
+    void theOwnStatusOfANodeThatCannotForwardIsIgnored() {
+        assertThatThrownBy(() -> askThrough(removed(true), removed(true)))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("nothing was changed");
+    }
+
+    private static Optional<Configuration> askThrough(NodeStatus own, NodeStatus forwarded) {
+        RaftService node = request -> CompletableFuture.completedFuture(
+                new ClientResponse.Status(request instanceof ClientRequest.Forward ? forwarded : own));
+        return CurrentMembers.ask(wait -> CurrentMembers.withLeader(view(own), address -> node), Duration.ZERO);
     }
 
     private static NodeStatus leader() {

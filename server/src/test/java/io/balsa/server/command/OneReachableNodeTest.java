@@ -96,6 +96,16 @@ class OneReachableNodeTest {
     }
 
     @Test
+    void aMemberIsRemovedAlthoughTheUnreachableLeaderIsNamedToo() {
+        String addresses = cluster.node(leader).clientAddress() + ",127.0.0.1:" + clientPort(follower);
+
+        Cli.runAt(addresses, "member", "remove", third, "--timeout=1m").succeeded();
+
+        await().untilAsserted(
+                        () -> assertThat(cli("member", "list").succeeded()).contains("removed: " + third));
+    }
+
+    @Test
     void aTransactionOverTwoClustersIsForwarded() {
         SessionOptions patient =
                 SessionOptions.builder().requestTimeout(JarProcess.PATIENCE).build();

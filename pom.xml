@@ -528,10 +528,14 @@
               <include>io/balsa/cap/gossip/Compression.java</include>
               <include>io/balsa/cap/gossip/Copies.java</include>
               <include>io/balsa/cap/gossip/GossipLimits.java</include>
+              <include>io/balsa/cap/gossip/core/Dot.java</include>
+              <include>io/balsa/cap/gossip/core/HybridTime.java</include>
               <include>io/balsa/cap/gossip/core/MapOptions.java</include>
               <include>io/balsa/cap/gossip/core/MergeStrategy.java</include>
+              <include>io/balsa/cap/gossip/core/Replica.java</include>
               <include>io/balsa/cap/gossip/core/Synchronization.java</include>
               <include>io/balsa/cap/gossip/core/Version.java</include>
+              <include>io/balsa/cap/gossip/core/VersionVector.java</include>
               <include>io/balsa/cap/gossip/core/Versions.java</include>
               <include>io/balsa/cap/map/**/*.java</include>
               <include>io/balsa/contracts/**/*.java</include>
@@ -552,6 +556,7 @@
               <include>io/balsa/raft/adapter/*Exception.java</include>
               <include>io/balsa/raft/adapter/LogStorageKind.java</include>
               <include>io/balsa/raft/client/*Exception.java</include>
+              <include>io/balsa/raft/client/RaftClient.java</include>
               <include>io/balsa/raft/core/Configuration.java</include>
               <include>io/balsa/raft/core/EntryType.java</include>
               <include>io/balsa/raft/core/LogEntry.java</include>

@@ -65,10 +65,7 @@ final class GroupAssembly<M> {
         this.group = group;
         this.calls = parts.keep("calls", new GroupCalls(port, group, this::divergence));
         this.reads = new FunctionReads<>(replica.state());
-        this.leaders = new LeaderListeners(
-                member,
-                task -> port.executor().execute(() -> activities.run(Part.LISTENER, false, task)),
-                activities::reportFailure);
+        this.leaders = new LeaderListeners(member, port.executor(), activities);
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
         this.verified = new LocalReplica(

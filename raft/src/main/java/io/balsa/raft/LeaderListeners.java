@@ -3,10 +3,10 @@ package io.balsa.raft;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RoleListener;
-import io.balsa.raft.port.Health;
 import io.balsa.raft.port.SystemClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +30,7 @@ final class LeaderListeners implements RoleListener {
 
     private final NodeId self;
     private volatile boolean hasListeners;
+    private volatile boolean hasLeadershipListeners;
     private volatile boolean isClosing;
     private volatile long closingNanos;
 
@@ -40,7 +41,7 @@ final class LeaderListeners implements RoleListener {
     private volatile Thread stopping;
 
     private final Executor executor;
-    private final Consumer<Optional<Health.Finding>> failedStarts;
+    private final Activities activities;
 
     // No lock: tasks that wait for a blocked listener would occupy all threads of the executor, which also completes
     // futures.
@@ -68,11 +69,11 @@ final class LeaderListeners implements RoleListener {
 
     private record AppliedTerm(long term, long firstIndex) {}
 
-    /** @param failedStarts gets a finding if a listener fails to start, and none when that leadership is over */
-    LeaderListeners(NodeId self, Executor executor, Consumer<Optional<Health.Finding>> failedStarts) {
+    /** @param activities gets a finding if a listener fails to start, until that leadership is over */
+    LeaderListeners(NodeId self, Executor executor, Activities activities) {
         this.self = self;
-        this.executor = executor;
-        this.failedStarts = failedStarts;
+        this.executor = task -> executor.execute(() -> activities.run(Part.LISTENER, false, task));
+        this.activities = activities;
     }
 
     /**
@@ -91,6 +92,7 @@ final class LeaderListeners implements RoleListener {
     /** Like {@link #add}. It is called at once if this member leads. */
     void addForLeadership(LeadershipListener listener) {
         hasListeners = true;
+        hasLeadershipListeners = true;
         register(() -> {
             hasLeaderWork = fencingToken > 0;
             if (isClosing) {
@@ -208,11 +210,15 @@ final class LeaderListeners implements RoleListener {
     }
 
     /**
-     * Whether the calling thread must no longer regard this member as the leader. Work that polls for that has to finish before {@code
-     * stopped()} can return, but that method itself may ask before it proposes its last commands.
+     * Whether the calling thread must no longer regard this member as the leader. Work that polls for that has to
+     * finish before {@code stopped()} can return. That method itself gets the true role, and so does the state, which
+     * goes on applying the commands that this leader commits.
      */
     boolean hasResigned() {
-        return isClosing && !Thread.currentThread().equals(stopping);
+        return isClosing
+                && hasLeadershipListeners
+                && !Thread.currentThread().equals(stopping)
+                && !activities.isInState();
     }
 
     /** Waits a moment until the listeners know of the end: the application closes next what their work uses. */
@@ -278,7 +284,7 @@ final class LeaderListeners implements RoleListener {
             stopping = Thread.currentThread();
             tellAll(leadershipListeners, LeadershipListener::stopped);
             stopping = null;
-            failedStarts.accept(Optional.empty());
+            activities.reportFailure(Optional.empty());
         }
         if (fencingToken != token && !hasEnded) {
             fencingToken = token;
@@ -292,7 +298,7 @@ final class LeaderListeners implements RoleListener {
         try {
             listener.started(fencingToken);
         } catch (Throwable failure) {
-            failedStarts.accept(
+            activities.reportFailure(
                     Optional.of(
                             Part.LISTENER.finding(
                                     self,

@@ -18,7 +18,8 @@ public interface LeadershipListener {
      * This member stepped down, halted or is being closed. Return when the work has ended.
      *
      * <p>{@link RaftGroup#close} calls this first, and waits for at most the request timeout. The member still leads meanwhile, and accepts
-     * commands, but {@link RaftGroup#isLeader} is already false on other threads, so this method can join a loop that polls it.
+     * commands, but {@link RaftGroup#isLeader} is true only here and within the state, so this method can join a loop
+     * that polls it.
      * In the other cases the next leader may have started already.
      */
     void stopped();

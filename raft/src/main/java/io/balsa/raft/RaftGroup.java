@@ -224,7 +224,10 @@ public final class RaftGroup<M> implements AutoCloseable {
         return calls.client();
     }
 
-    /** The leader that this member knows; empty if it knows none. A member that is closing names itself only within {@link LeadershipListener#stopped}. */
+    /**
+     * The leader that this member knows; empty if it knows none. While a member with a {@link LeadershipListener}
+     * closes, it names itself only to its state and within {@link LeadershipListener#stopped}.
+     */
     public Optional<NodeId> leader() {
         return node.status()
                 .leader()

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -234,5 +235,43 @@ class GroupLeadershipTest extends GroupFixture {
         group.close();
 
         assertThat(leadsInStopped).isCompletedWithValue(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theStateOfAClosingLeaderKnowsThatItLeads(boolean isQuick) {
+        RaftGroup.Builder<Words> builder = new Members("n1").builder("n1", data).state(Words::new);
+        RaftGroup<Words> group = start(isQuick ? builder.quickState().quickContinuations() : builder);
+        List<String> roles = new CopyOnWriteArrayList<>();
+        group.read(state -> state.inCommand = () -> roles.add("apply " + group.isLeader()))
+                .join();
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        group.onLeadership(listener(() -> started.complete(null), () -> {
+            propose(group, "order=1").join();
+            roles.add("read " + group.read(state -> group.isLeader()).join());
+            roles.add("worker " + CompletableFuture.supplyAsync(group::isLeader).join());
+        }));
+        started.join();
+
+        group.close();
+
+        assertThat(roles).containsExactly("apply true", "read true", "worker false");
+    }
+
+    @Test
+    void withoutALeadershipListenerAClosingLeaderLeadsUntilItsCommandsHaveCompleted() throws Exception {
+        RaftGroup<Words> group = start(new Members("n1").builder("n1", data).state(Words::new));
+        CountDownLatch gate = newGate();
+        get(group.read(state -> state.gate = gate));
+        CompletableFuture<byte[]> order = propose(group, "order=1");
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(group::close);
+        await(() -> group.propose(command("probe=1"), Duration.ZERO)
+                .handle((result, failure) -> failure.getMessage().contains("closed"))
+                .join());
+
+        assertThat(group.isLeader()).isTrue();
+        gate.countDown();
+        get(order);
+        get(closed);
     }
 }

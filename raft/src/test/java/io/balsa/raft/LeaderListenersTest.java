@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.Activities;
 import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ class LeaderListenersTest {
 
     @Test
     void anErrorOfOneListenerDoesNotAffectOthersOrTheCaller() {
-        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, failure -> {});
+        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, new Activities());
         List<Optional<NodeId>> heard = new ArrayList<>();
         listeners.add(leader -> {
             throw new AssertionError("planted");
@@ -39,7 +40,7 @@ class LeaderListenersTest {
         CompletableFuture<Void> entered = new CompletableFuture<>();
         CompletableFuture<Void> read = new CompletableFuture<>();
         try {
-            LeaderListeners listeners = new LeaderListeners(SELF, pool, failure -> {});
+            LeaderListeners listeners = new LeaderListeners(SELF, pool, new Activities());
             CompletableFuture<Optional<NodeId>> leader = new CompletableFuture<>();
             listeners.add(now -> {
                 entered.complete(null);
@@ -67,7 +68,7 @@ class LeaderListenersTest {
                 task -> {
                     throw new RejectedExecutionException("planted");
                 },
-                failure -> {});
+                new Activities());
         assertThatThrownBy(() -> listeners.add(leader -> {}))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("node n1 is closed");

@@ -28,6 +28,7 @@ public final class Activities {
         final boolean blocksCommands;
 
         final Supplier<String> threadName;
+        private final Thread caller = Thread.currentThread();
         private final long beganNanos = nowNanos;
 
         private Call(Part part, boolean blocksCommands, Supplier<String> threadName) {
@@ -76,6 +77,12 @@ public final class Activities {
         } finally {
             call.end();
         }
+    }
+
+    /** Whether the current thread is inside a call of the state or the validator. */
+    public boolean isInState() {
+        return oldest(call -> call.part != Part.LISTENER && call.caller.equals(Thread.currentThread()))
+                .isPresent();
     }
 
     /** Reports a call that has thrown, for as long as that matters; empty withdraws it. */

@@ -6,6 +6,7 @@ import io.balsa.races.Threads;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.Activities;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ class LeaderListenersRaceTest extends RaceTest {
 
     @Override
     protected void scenario(Threads threads) {
-        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, failure -> {});
+        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, new Activities());
         Recording heard = new Recording();
         threads.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, TERM, Optional.of(SELF))));
         threads.execute(() -> listeners.termApplied(TERM, TOKEN));

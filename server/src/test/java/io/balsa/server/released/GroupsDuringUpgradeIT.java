@@ -81,7 +81,7 @@ class GroupsDuringUpgradeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ff76745f", "3e736401"})
+    @ValueSource(strings = {"ff76745f", "3e736401", "6494c31e"})
     @Tag("full")
     // The other hosts only have to run.
     @SuppressWarnings("try")

@@ -131,7 +131,7 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401"})
+    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e"})
     @Tag("full")
     void aNewClientPipelinesWritesToOldServers(String commit) throws Exception {
         ReleasedServer released = ReleasedServer.of(commit);
@@ -147,7 +147,7 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_FORWARDING, WITHOUT_ORDER_CHECK, "ff76745f", "3e736401"})
+    @ValueSource(strings = {WITHOUT_FORWARDING, WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e"})
     @Tag("full")
     void anOldClientFollowsTheHintOfANewFollower(String commit) {
         ReleasedServer released = ReleasedServer.of(commit);

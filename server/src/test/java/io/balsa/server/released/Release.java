@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 record Release(Path directory) {
     /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "6494c31e";
+    static final String LATEST = "83ad7930";
 
     static List<Release> all() {
         try {
@@ -40,8 +40,8 @@ record Release(Path directory) {
     /** Their data has the coordination nodes {@code n1} to {@code n3}. */
     static List<Release> withCluster() {
         return all().stream()
-                .filter(release ->
-                        !withSingleServer().contains(release) && !withWorker().contains(release))
+                .filter(release -> Stream.of(withSingleServer(), withWorker(), withLogKinds())
+                        .noneMatch(others -> others.contains(release)))
                 .toList();
     }
 
@@ -53,6 +53,11 @@ record Release(Path directory) {
     /** Their data has a voter and a worker instead, in {@code coordination}. */
     static List<Release> withWorker() {
         return with("programs/StoredWaiters.java");
+    }
+
+    /** Their data has each kind of log instead, and their {@code balsa.yaml} starts a voter without data. */
+    static List<Release> withLogKinds() {
+        return with("programs/StoredLogs.java");
     }
 
     static List<Release> withRunningHosts() {

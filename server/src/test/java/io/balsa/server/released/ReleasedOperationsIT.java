@@ -9,6 +9,7 @@ import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.NodeView;
 import io.balsa.statemachine.session.Session;
+import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -17,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,8 +58,7 @@ class ReleasedOperationsIT {
             assertIncludes("outbox", run(address, "partition", "show", "outbox").json(), expected.part("outbox"));
             assertOutput(expected, address, "verify");
 
-            assertThat(metrics(HttpApiClient.of(httpAddress)).map(line -> line.split("[{ ]", 2)[0]))
-                    .containsAll(expected.strings("metrics"));
+            assertThat(metricNames(HttpApiClient.of(httpAddress))).containsAll(expected.strings("metrics"));
 
             ReleasedProgram.compile(release.file("programs/StoredEviction.java"), classes)
                     .run(address);
@@ -126,10 +128,7 @@ class ReleasedOperationsIT {
                 expected.part("routes")
                         .forEach((route, json) ->
                                 assertIncludes(route, http.get(route).json(), json));
-                assertThat(metrics(http)
-                                .filter(line -> line.startsWith("balsa_health{"))
-                                .map(line -> line.replaceAll(".*part=\"([^\"]*)\".*", "$1")))
-                        .containsAll(expected.strings("healthParts"));
+                assertThat(healthParts(http)).containsAll(expected.strings("healthParts"));
             });
 
             ReleasedProgram.compile(release.file("programs/StoredWaiters.java"), classes)
@@ -148,6 +147,43 @@ class ReleasedOperationsIT {
                 "backup inspect",
                 List.of(Cli.parseJson(result.succeeded())),
                 ExpectedState.of(release).part("commands").get("backup inspect"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withLogKinds")
+    void aNewVoterRunsWithTheReleasedConfiguration(Release release) throws IOException {
+        ExpectedState expected = ExpectedState.of(release);
+        List<Integer> peerPorts = LocalPorts.free(2);
+        int clientPort = LocalPorts.free();
+        int httpPort = LocalPorts.free();
+        try (JarProcess voter = serve(release, "n1", peerPorts, clientPort, httpPort)) {
+            voter.awaitLine(line -> line.startsWith("ready:"));
+            // The worker never starts, so the leader does not add it by itself.
+            run("127.0.0.1:" + clientPort, "member", "add", "n2", "127.0.0.1:" + peerPorts.get(1));
+            HttpApiClient http = HttpApiClient.of("127.0.0.1:" + httpPort);
+            await().untilAsserted(() -> {
+                assertThat(metricNames(http)).containsAll(expected.strings("metrics"));
+                assertThat(healthParts(http)).containsAll(expected.strings("healthParts"));
+            });
+        }
+    }
+
+    /** The program has a JVM of its own, since Chronicle Queue needs flags that other tests must run without. */
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withLogKinds")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "The Chronicle log needs Linux")
+    void eachKindOfLogIsOpenedAndConverted(Release release) throws IOException {
+        ReleasedData.unpack(release, directory);
+        ReleasedProgram program = ReleasedProgram.compile(release.file("programs/StoredLogs.java"), classes);
+        for (String kind : List.of("padded", "chronicle")) {
+            List<String> arguments = new ArrayList<>(
+                    List.of(System.getProperty("balsa.jvm.flags").strip().split("\\s+")));
+            arguments.addAll(List.of("-cp", JarProcess.jar() + File.pathSeparator + classes, program.name()));
+            arguments.addAll(List.of(directory.toString(), kind, Integer.toString(LocalPorts.free())));
+            try (JarProcess process = JarProcess.startJava(directory, arguments)) {
+                assertThat(process.awaitEnd().succeeded().lines()).as(kind).contains("ok");
+            }
+        }
     }
 
     private JarProcess serve(Release release, String id, List<Integer> peerPorts, int clientPort, int httpPort) {
@@ -175,6 +211,16 @@ class ReleasedOperationsIT {
                 """
                         .formatted(directory.resolve("coordination"), clientPort, LocalPorts.free(), httpAddress));
         return JarProcess.start(directory, List.of("serve", "--config", config.toString()));
+    }
+
+    private static Stream<String> metricNames(HttpApiClient http) {
+        return metrics(http).map(line -> line.split("[{ ]", 2)[0]);
+    }
+
+    private static Stream<String> healthParts(HttpApiClient http) {
+        return metrics(http)
+                .filter(line -> line.startsWith("balsa_health{"))
+                .map(line -> line.replaceAll(".*part=\"([^\"]*)\".*", "$1"));
     }
 
     private static Stream<String> metrics(HttpApiClient http) {

@@ -1,5 +1,7 @@
 package io.balsa.server.released;
 
+import static java.util.Map.entry;
+
 import io.balsa.cap.CapOptions;
 import io.balsa.cap.CapStart;
 import io.balsa.discovery.balance.HealthCheckConfig;
@@ -22,20 +24,31 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ReleasedProgramsTest {
     /** These take the address of a node. The others start nodes themselves, and take a free port. */
-    private static final Set<String> CLIENTS =
-            Set.of("Remote", "Maps", "Settings", "Stock", "OrderSaga", "BulkLoad", "ServiceNames", "ScopedLocks");
+    private static final Set<String> CLIENTS = Set.of(
+            "Remote",
+            "Maps",
+            "Settings",
+            "Stock",
+            "OrderSaga",
+            "BulkLoad",
+            "ServiceNames",
+            "ScopedLocks",
+            "LostOutcomes",
+            "FilteredClients");
 
     /** These take a copy of a released data directory, and a free port. */
-    private static final Map<String, String> DATA_DIRECTORIES = Map.of(
-            "StoredGroup", "group",
-            "StoredGroups", "groups",
-            "StoredWords", "",
-            "StoredCatalog", "hosts",
-            "StoredStores", "",
-            "StoredDivergence", "diverged",
-            "StoredHosts", "hosts",
-            "StoredRoles", "roles",
-            "StoredRestores", "hosts");
+    private static final Map<String, String> DATA_DIRECTORIES = Map.ofEntries(
+            entry("StoredGroup", "group"),
+            entry("StoredGroups", "groups"),
+            entry("StoredWords", ""),
+            entry("StoredCatalog", "hosts"),
+            entry("StoredStores", ""),
+            entry("StoredDivergence", "diverged"),
+            entry("StoredHosts", "hosts"),
+            entry("StoredRoles", "roles"),
+            entry("StoredRestores", "hosts"),
+            entry("StoredMembers", "members"),
+            entry("StoredSnapshots", "streamed"));
 
     /** These take the directory {@code backups} after it. */
     private static final Set<String> WITH_BACKUPS =
@@ -53,12 +66,14 @@ class ReleasedProgramsTest {
             "StoredHosts", 4,
             "CheckedNode", 2,
             "StoredRoles", 3,
-            "StoredRestores", 3);
+            "StoredRestores", 3,
+            "SharedReads", 2,
+            "StoredMembers", 3);
 
     /** Classes that other programs use. */
     private static final Set<String> SHARED = Set.of("Prices.java", "Checks.java", "Words.java", "WordsFile.java");
 
-    /** These need released servers, a backup or commands, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
+    /** These need released servers, a backup, commands or JVM flags, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
     private static final Set<String> OF_OTHER_TESTS = Set.of(
             "WaitingSaga.java",
             "StoredPartitions.java",
@@ -66,7 +81,8 @@ class ReleasedProgramsTest {
             "StoredEviction.java",
             "RunningHosts.java",
             "StoredWaiters.java",
-            "ConfiguredClients.java");
+            "ConfiguredClients.java",
+            "StoredLogs.java");
 
     @TempDir
     private Path classes;
@@ -95,10 +111,13 @@ class ReleasedProgramsTest {
 
     private static void runOnData(Release release, ReleasedProgram program, Path data) throws Exception {
         ReleasedData.unpack(release, data);
-        // A single member connects to nobody.
-        List<?> ports = program.name().equals("StoredStores")
-                ? List.of()
-                : ExpectedState.of(release).formerGroupPorts();
+        List<?> ports =
+                switch (program.name()) {
+                    // A single member connects to nobody.
+                    case "StoredStores", "StoredSnapshots" -> List.of();
+                    case "StoredMembers" -> ExpectedState.of(release).formerPorts();
+                    default -> ExpectedState.of(release).formerGroupPorts();
+                };
         try (ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(ports)) {
             if (program.name().equals("StoredRoles")) {
                 formerPorts.allowListening(STORED_PORT);

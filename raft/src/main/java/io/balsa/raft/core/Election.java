@@ -1,6 +1,7 @@
 package io.balsa.raft.core;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,11 @@ import java.util.SplittableRandom;
  * votes that this server asked for, and decides which votes it grants.
  */
 final class Election {
-    /** The founders of a group campaign one after another, at intervals of the election timeout divided by this number. */
-    private static final int FOUNDERS_TURNS = 20;
+    /** Voters that campaign in turn do so at intervals of the election timeout divided by this number. */
+    private static final int TURNS_PER_TIMEOUT = 20;
+
+    /** The first turn waits this much longer than its own promise, since other voters may have heard the leader later. */
+    private static final int FIRST_TURN_DELAY_PERCENT = 2;
 
     /**
      * A learner campaigns only after this many election timeouts without a leader. By then even a voter of the lowest
@@ -43,6 +47,21 @@ final class Election {
      */
     private final long promisedUntilMillis;
 
+    /** The same on all members of the group. See {@link RaftCore#spreadElections}. */
+    private long groupHash;
+
+    /** The last term in which the connection to the leader closed; -1 if it never did. */
+    private long disconnectedTerm = -1;
+
+    /** When it closed, in {@link ServerState#listeningMillis}. */
+    private long disconnectedMillis;
+
+    /** The voters in the order in which they campaign. It is empty while this server's timeout is random. */
+    private List<NodeId> turns = List.of();
+
+    /** While {@link #turns} is not empty, this is the time from this server's next pre-vote to the one after it. */
+    private long retryMillis;
+
     /** @param promisedMillis how long this server may have promised its earlier leaders to help no other candidate */
     Election(ServerState server, long promisedMillis) {
         this.server = server;
@@ -56,12 +75,16 @@ final class Election {
 
     /** Starts a new election timeout. It is random, so that servers rarely campaign at the same time. */
     void restartTimeout() {
-        long base = server.options.electionTimeoutMillis();
         timeoutStartedMillis = server.listeningMillis;
         extendedMillis = 0;
-        // A candidate votes for itself. The earlier promise forbids that vote too.
-        long shortest = Math.max(base, promisedUntilMillis - server.listeningMillis);
-        timeoutMillis = shortest + random.nextLong(base) + priorityDelayMillis();
+        turns = List.of();
+        timeoutMillis = shortestTimeoutMillis() + random.nextLong(server.options.electionTimeoutMillis());
+    }
+
+    /** A candidate votes for itself, so it must wait until its promises to leaders have ended. */
+    private long shortestTimeoutMillis() {
+        return Math.max(server.options.electionTimeoutMillis(), promisedUntilMillis - timeoutStartedMillis)
+                + priorityDelayMillis();
     }
 
     /** How much longer a server of lower priority waits, so that servers of higher priority campaign first. */
@@ -78,7 +101,7 @@ final class Election {
         restartTimeout();
         int turn = server.configuration().allVoters().indexOf(server.self) + 1;
         if (server.term() == 0 && turn > 0) {
-            long early = turn * server.options.electionTimeoutMillis() / FOUNDERS_TURNS + priorityDelayMillis();
+            long early = turn * server.options.electionTimeoutMillis() / TURNS_PER_TIMEOUT + priorityDelayMillis();
             timeoutMillis = Math.max(1, Math.min(timeoutMillis, early));
         }
     }
@@ -88,6 +111,52 @@ final class Election {
         leaderHeard = true;
         leaderHeardMillis = server.listeningMillis;
         restartTimeout();
+        // The last messages of a dead leader may arrive after the report, since they use another connection.
+        if (disconnectedTerm == server.term()
+                && leaderHeardMillis - disconnectedMillis < server.options.electionTimeoutMillis()) {
+            awaitTurn();
+        }
+    }
+
+    void spreadBy(long hash) {
+        groupHash = hash;
+    }
+
+    /**
+     * Notes that the connection to a server has closed. If that is the leader, it is probably dead, and the voters
+     * campaign in turn as soon as their promises allow. See number 38 in DIVERGENCES.md.
+     */
+    void unreachable(NodeId peer) {
+        // After the promise some turns have passed, and their voters would all campaign at once.
+        if (server.leader().equals(Optional.of(peer)) && believesLeaderAlive()) {
+            disconnectedTerm = server.term();
+            disconnectedMillis = server.listeningMillis;
+            awaitTurn();
+        }
+    }
+
+    /** Replaces the random part of a follower's timeout with its place in an order that all voters compute alike. */
+    private void awaitTurn() {
+        if (!server.isVoter()) {
+            return;
+        }
+        List<NodeId> order = new ArrayList<>(server.configuration().allVoters());
+        order.remove(server.leader().orElseThrow());
+        long draw = new SplittableRandom(groupHash + server.term()).nextLong();
+        Collections.rotate(order, Math.floorMod(draw, order.size()));
+        turns = order;
+        long base = server.options.electionTimeoutMillis();
+        long turnMillis = Math.max(1, base / TURNS_PER_TIMEOUT);
+        retryMillis = turns.size() * turnMillis;
+        long delayMillis = base * FIRST_TURN_DELAY_PERCENT / 100 + turns.indexOf(server.self) * turnMillis;
+        timeoutMillis = shortestTimeoutMillis() + delayMillis;
+    }
+
+    /** Returns to a random timeout, because another server is being elected. */
+    void leaveTurns() {
+        if (!turns.isEmpty()) {
+            restartTimeout();
+        }
     }
 
     /** A candidate is paused while it saves its vote, and allows the voters as long for theirs. See number 37 in DIVERGENCES.md. */
@@ -138,7 +207,14 @@ final class Election {
             votes.clear();
         }
         preVotes.clear();
-        restartTimeout();
+        if (turns.isEmpty() || retryMillis >= server.options.electionTimeoutMillis()) {
+            restartTimeout();
+        } else {
+            // A voter whose promise lasts a little longer rejects this attempt, and may be unable to win itself.
+            timeoutStartedMillis = server.listeningMillis;
+            timeoutMillis = retryMillis;
+            retryMillis *= 2;
+        }
         server.become(Role.PRE_CANDIDATE, Optional.empty());
         for (NodeId peer : otherVoters()) {
             server.outbox.send(new Message.PreVote(
@@ -229,6 +305,19 @@ final class Election {
                 && server.log.isUpToDate(request.lastLogIndex(), request.lastLogTerm());
         long term = granted ? request.term() : server.term();
         server.outbox.send(new Message.PreVoteResponse(server.self, request.from(), term, granted));
+        if (granted && givesWayTo(request.from())) {
+            leaveTurns();
+            server.become(Role.FOLLOWER, server.leader());
+        }
+    }
+
+    /**
+     * Whether this server gives up its turn for a voter whose pre-vote it has granted. On a slow link or disk the turns
+     * overlap, and would split the vote. Of two voters that have both asked, the earlier in the order continues.
+     */
+    private boolean givesWayTo(NodeId candidate) {
+        return turns.contains(candidate)
+                && (server.role() == Role.FOLLOWER || turns.indexOf(candidate) < turns.indexOf(server.self));
     }
 
     /**

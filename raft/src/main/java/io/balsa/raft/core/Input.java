@@ -172,7 +172,10 @@ public sealed interface Input {
      */
     record Bar(boolean barred) implements Input {}
 
-    /** The transport could not deliver messages to a server. They are probably lost. */
+    /**
+     * The connection to a server has closed, or the transport could not deliver messages to it. They are probably lost. If
+     * the server is the leader, a follower campaigns soon after its promise has ended, unless it hears the leader again.
+     */
     record Unreachable(NodeId peer) implements Input {
         public Unreachable {
             Objects.requireNonNull(peer, "peer");

@@ -171,6 +171,16 @@ public final class RaftCore {
         followerReads.offsetNumbers(offset);
     }
 
+    /**
+     * Varies the order in which voters campaign once their leader's connection has closed, so that the groups of a failed
+     * host don't all elect the same successor.
+     *
+     * @param groupHash the same on all members of this group, and different between groups
+     */
+    public void spreadElections(long groupHash) {
+        election.spreadBy(groupHash);
+    }
+
     /** The leader's state of every other member, ordered by name. Empty in every other role. */
     public List<MemberProgress> progress() {
         return server.isLeader() ? replication.progress() : List.of();
@@ -271,6 +281,8 @@ public final class RaftCore {
         } else if (input instanceof Input.Unreachable unreachable) {
             if (server.isLeader()) {
                 replication.unreachable(unreachable.peer());
+            } else {
+                election.unreachable(unreachable.peer());
             }
         } else if (input instanceof Input.Suspended) {
             if (server.isLeader()) {
@@ -613,6 +625,7 @@ public final class RaftCore {
 
     private void becomeFollower(long term) {
         server.enterTerm(term);
+        election.leaveTurns();
         stepDown(true);
     }
 

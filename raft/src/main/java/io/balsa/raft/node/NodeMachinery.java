@@ -259,6 +259,7 @@ final class NodeMachinery {
                 restored,
                 node.log,
                 PromiseRecord.renew(node.hardStates, options.electionTimeout().toMillis()));
+        core.spreadElections(node.clusterId.hashCode());
         if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
             // A store that is ahead of its node makes no checkpoint, and the next commit may need one for a follower.
             core.recoverCommitIndex(checkpoints.openedIndex());

@@ -248,6 +248,11 @@ final class RaftDriver implements Task {
         return droppedMessages.get();
     }
 
+    /** Gives one of a host's many groups its own order of candidates. Call it before this task starts. */
+    void spreadElections(String group) {
+        core.spreadElections(group.hashCode());
+    }
+
     /** Starts the transport, before this task starts. One that judges handshakes needs the members for the first of them. */
     void connect(Transport.Receiver receiver) {
         if (transport.identification().isPresent()) {

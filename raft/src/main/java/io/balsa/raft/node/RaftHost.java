@@ -138,6 +138,7 @@ public final class RaftHost implements AutoCloseable {
         }
         RaftNode node = described.build();
         node.machinery.driver.peers.shareWith(inboxes);
+        node.machinery.driver.spreadElections(group);
         try {
             node.start();
         } catch (RuntimeException | Error failure) {

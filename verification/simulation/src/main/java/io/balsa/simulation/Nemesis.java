@@ -20,6 +20,7 @@ final class Nemesis {
     private final Cluster cluster;
     private final World world;
     private final SplittableRandom random;
+    private final SplittableRandom resets;
     private final List<Fault> kinds = new ArrayList<>();
     private final Map<Fault, Long> injected = new EnumMap<>(Fault.class);
     private final TimedFaults timedFaults;
@@ -36,6 +37,7 @@ final class Nemesis {
         this.cluster = cluster;
         this.world = cluster.world();
         this.random = world.random("nemesis");
+        this.resets = world.random("resets");
         this.timedFaults = new TimedFaults(cluster, this);
         this.directories = new LostDirectories(cluster);
         this.busyMachines = new BusyMachines(cluster);
@@ -240,11 +242,25 @@ final class Nemesis {
 
     void cutFor(List<int[]> ways, long nanos) {
         ways.forEach(way -> cluster.network().cut(way[0], way[1]));
+        if (resets.nextBoolean()) {
+            ways.forEach(way -> resetConnections(way[0], way[1]));
+        }
         world.after(nanos, () -> {
             if (!calm) {
                 ways.forEach(way -> cluster.network().mend(way[0], way[1]));
             }
         });
+    }
+
+    /** Tells two servers that their connections have closed, although both may be alive. Other endpoints are skipped. */
+    private void resetConnections(int one, int other) {
+        List<SimulatedNode> nodes = cluster.nodes();
+        if (one < nodes.size() && other < nodes.size()) {
+            world.after(resets.nextLong(20 * MILLI), () -> {
+                nodes.get(one).loseConnectionTo(nodes.get(other));
+                nodes.get(other).loseConnectionTo(nodes.get(one));
+            });
+        }
     }
 
     private boolean clog() {

@@ -223,13 +223,27 @@ final class SimulatedNode {
         }
     }
 
-    /** Ends the process at once. The operating system still has the data that it wrote. */
+    /** Ends the process at once. The operating system still has the data that it wrote, and closes its connections. */
     void kill() {
         if (!isDown()) {
             note("is killed");
-            end();
-            diskInUse().endProcess();
+            exit();
         }
+    }
+
+    private void exit() {
+        end();
+        diskInUse().endProcess();
+        for (SimulatedNode peer : cluster.nodes()) {
+            if (peer != this) {
+                cluster.network().sendRequest(index, peer.index, () -> peer.loseConnectionTo(this));
+            }
+        }
+    }
+
+    /** Lets the running process find that its connection to a peer has closed. It reconnects at once if it can. */
+    void loseConnectionTo(SimulatedNode peer) {
+        onTransport(transport -> transport.reportClosed(peer.id));
     }
 
     Duration electionTimeout() {
@@ -532,8 +546,7 @@ final class SimulatedNode {
             if (!isInjected(cause)) {
                 throw world.fail("halt", id + " halts: " + cause, cause);
             }
-            end();
-            diskInUse().endProcess();
+            exit();
         }
 
         private boolean isInjected(Throwable cause) {

@@ -279,6 +279,13 @@ final class SimulatedTransport implements Transport, Identification {
         return true;
     }
 
+    /** Tells the node of this process that its connection to a peer has closed, if it had one. */
+    void reportClosed(NodeId peer) {
+        if (!hasEnded() && links.containsKey(peer)) {
+            receiver.onUnreachable(peer);
+        }
+    }
+
     /** Delivers a message to the node of this process. */
     void deliver(byte[] bytes) {
         if (closed || receiver == null) {

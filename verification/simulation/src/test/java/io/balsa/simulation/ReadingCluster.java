@@ -20,6 +20,11 @@ final class ReadingCluster {
     final Cluster cluster;
 
     ReadingCluster(long seed, int voters, long delayNanos, long syncNanos, int replayPerMille) {
+        this(seed, voters, delayNanos, syncNanos, replayPerMille, 0);
+    }
+
+    /** @param drift see {@link FaultPlan#drift} */
+    ReadingCluster(long seed, int voters, long delayNanos, long syncNanos, int replayPerMille, double drift) {
         world = new World(seed, new Trace(0, Optional.empty()));
         cluster = new Cluster(
                 world,
@@ -33,7 +38,7 @@ final class ReadingCluster {
                         0,
                         replayPerMille,
                         MILLI,
-                        0,
+                        drift,
                         0,
                         syncNanos,
                         100_000,

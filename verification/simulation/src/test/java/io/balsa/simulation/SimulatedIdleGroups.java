@@ -48,6 +48,9 @@ public final class SimulatedIdleGroups {
     /** The longest election timeout, and the delays of messages and threads. */
     private static final long NOTICE_NANOS = 2_050 * MILLI;
 
+    /** Once the connections have closed, the voters campaign in turn. */
+    private static final long CLOSED_FAILOVER_NANOS = 625 * MILLI;
+
     /** A follower's clock counts until the last heartbeat of the leader's host. */
     private static final long CLOCK_SLACK_NANOS = 250 * MILLI;
 
@@ -63,6 +66,7 @@ public final class SimulatedIdleGroups {
 
     private final World world;
     private final SplittableRandom random;
+    private final List<String> names;
     private final Map<NodeId, Host> hosts = new TreeMap<>();
     private final Map<String, Long> acknowledged = new HashMap<>();
     /** The last entry of the group with a deadline, and how far its stamp is behind the real time. */
@@ -73,7 +77,8 @@ public final class SimulatedIdleGroups {
     private long raftMessageNanos;
     private long failoverNanos;
 
-    private SimulatedIdleGroups(long seed, boolean sleep) {
+    private SimulatedIdleGroups(long seed, boolean sleep, List<String> names) {
+        this.names = names;
         world = new World(seed, new Trace(0, Optional.empty()));
         random = world.random("idle groups");
         boolean isMixed = seed % 4 == 0;
@@ -88,7 +93,7 @@ public final class SimulatedIdleGroups {
      * @param sleep false for hosts that never let a group sleep
      */
     public static SimulationResult run(long seed, boolean sleep) {
-        SimulatedIdleGroups groups = new SimulatedIdleGroups(seed, sleep);
+        SimulatedIdleGroups groups = new SimulatedIdleGroups(seed, sleep, GROUPS);
         World world = groups.world;
         try {
             groups.hosts.values().forEach(Host::start);
@@ -117,11 +122,29 @@ public final class SimulatedIdleGroups {
                 List.of());
     }
 
+    /** Crashes the first host while this many groups sleep, and returns the successors of the leaders that it had. */
+    static List<NodeId> successors(long seed, int count) {
+        List<String> names = IntStream.range(0, count).mapToObj(i -> "g" + i).toList();
+        SimulatedIdleGroups groups = new SimulatedIdleGroups(seed, true, names);
+        groups.hosts.values().forEach(Host::start);
+        groups.settle();
+        Host first = groups.hosts.get(NodeId.of("n1"));
+        List<String> led = names.stream()
+                .filter(name -> groups.leader(name, null).orElseThrow().process.host == first)
+                .toList();
+        first.crash();
+        groups.pass(CLOSED_FAILOVER_NANOS / MILLI);
+        return led.stream()
+                .map(name -> groups.leader(name, null).orElseThrow().node.id())
+                .toList();
+    }
+
     private void loseALeader() {
         lossPercent = random.nextInt(30);
         pass(3_000);
         lossPercent = 0;
         settle();
+        resetConnections();
         String group = GROUPS.get(random.nextInt(GROUPS.size()));
         if (group.equals(GROUP_WITH_DEADLINE)) {
             // The losses may have delayed the last entry, from whose arrival the followers count.
@@ -148,6 +171,9 @@ public final class SimulatedIdleGroups {
             throw world.fail("failover", "group " + group + " has missed the " + loss + " of its leader " + host.id);
         }
         world.demand(SETTLING, () -> leader(group, old).isPresent(), "group " + group + " elected no leader");
+        if ((loss == Loss.CRASH || loss == Loss.RESTART) && world.nowNanos() - lostNanos > CLOSED_FAILOVER_NANOS) {
+            throw world.fail("failover", "group " + group + " was slow to replace " + host.id + " after its " + loss);
+        }
         failoverNanos += world.nowNanos() - lostNanos;
         write(group, old);
         // A leader that restarts and wins again has only its log to go by.
@@ -165,6 +191,23 @@ public final class SimulatedIdleGroups {
         pass(random.nextInt(5_000));
         host.isCutOff = false;
         host.start();
+    }
+
+    /** Groups keep their leaders while all hosts reconnect. */
+    private void resetConnections() {
+        List<Optional<Replica>> before =
+                GROUPS.stream().map(group -> leader(group, null)).toList();
+        for (Host host : hosts.values()) {
+            host.others().forEach(other -> other.loseConnectionTo(host.id));
+        }
+        pass(random.nextInt(200));
+        for (Host host : hosts.values()) {
+            host.others().forEach(other -> other.receiver.ifPresent(receiver -> receiver.connected(host.id)));
+        }
+        settle();
+        if (!before.equals(GROUPS.stream().map(group -> leader(group, null)).toList())) {
+            throw world.fail("stability", "a group has replaced a live leader after a reset of its connections");
+        }
     }
 
     /** A distant deadline costs a sleeping group one entry per minute, which is then all that a restart can lose. */
@@ -229,7 +272,7 @@ public final class SimulatedIdleGroups {
         pass(5_000);
         world.demand(
                 SETTLING,
-                () -> GROUPS.stream().allMatch(group -> leader(group, null)
+                () -> names.stream().allMatch(group -> leader(group, null)
                         .filter(leader -> replicas(group).allMatch(replica -> replica.follows(leader)))
                         .isPresent()),
                 "a replica found no leader");
@@ -314,7 +357,7 @@ public final class SimulatedIdleGroups {
 
         void crash() {
             process = null;
-            others().forEach(other -> other.receiver.ifPresent(receiver -> receiver.disconnected(id)));
+            others().forEach(other -> other.loseConnectionTo(id));
         }
 
         private Stream<HostProcess> others() {
@@ -350,8 +393,13 @@ public final class SimulatedIdleGroups {
             if (host.sleeps) {
                 heartbeats.start(new VirtualDuty(world, this, "heartbeats", random.split()));
             }
-            GROUPS.forEach(group -> replicas.put(group, new Replica(this, group)));
+            names.forEach(group -> replicas.put(group, new Replica(this, group)));
             replicas.values().forEach(Replica::begin);
+        }
+
+        void loseConnectionTo(NodeId peer) {
+            receiver.ifPresent(ofTopic -> ofTopic.disconnected(peer));
+            replicas.values().forEach(replica -> replica.receiver.onUnreachable(peer));
         }
 
         @Override
@@ -428,6 +476,7 @@ public final class SimulatedIdleGroups {
         void begin() {
             Host host = process.host;
             node = RaftNode.builder(host.id)
+                    .clusterId(group)
                     .wrapDutyRunner(tasks -> host.sleeps
                             ? new Hosting(tasks, "", Optional.of(process.heartbeats.replica(group)), Runnable::run)
                             : tasks)

@@ -2,6 +2,9 @@ package io.balsa.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.NodeId;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +31,14 @@ class SimulatedIdleGroupsTest {
             millis += result.operations();
         }
         return (double) millis / SEEDS;
+    }
+
+    @Test
+    void theSleepingGroupsOfACrashedHostElectDifferentHosts() {
+        List<NodeId> successors = SimulatedIdleGroups.successors(1, 24);
+        assertThat(successors).hasSizeGreaterThanOrEqualTo(8);
+        assertThat((double) Collections.frequency(successors, NodeId.of("n2")) / successors.size())
+                .isBetween(0.2, 0.8);
     }
 
     @Test

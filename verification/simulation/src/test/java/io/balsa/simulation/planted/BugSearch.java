@@ -3,6 +3,7 @@ package io.balsa.simulation.planted;
 import io.balsa.raft.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulatedDeadlines;
+import io.balsa.simulation.SimulatedFailovers;
 import io.balsa.simulation.SimulatedGroupRestores;
 import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
@@ -41,6 +42,7 @@ final class BugSearch {
             case CLUSTER -> Simulator.run(seed, options);
             case DEADLINES -> SimulatedDeadlines.run(seed);
             case READS -> SimulatedReads.run(seed);
+            case FAILOVERS -> SimulatedFailovers.run(seed);
             case RESTORES -> SimulatedRestores.run(seed);
             case STORES -> SimulatedStores.run(seed, faults);
             case PARTITIONS -> SimulatedPartitions.run(seed);

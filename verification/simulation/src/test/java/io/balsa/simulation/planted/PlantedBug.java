@@ -37,6 +37,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         CLUSTER,
         DEADLINES,
         READS,
+        FAILOVERS,
         STORES,
         PARTITIONS,
         GROUPS,
@@ -56,6 +57,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("read index ")) {
             return Scenario.READS;
+        }
+        if (name.startsWith("closed connection ")) {
+            return Scenario.FAILOVERS;
         }
         if (name.startsWith("store ")) {
             return Scenario.STORES;

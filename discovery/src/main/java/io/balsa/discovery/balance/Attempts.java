@@ -89,7 +89,7 @@ final class Attempts {
                     chosen.abandoned();
                 }
             }
-            request = request.avoiding(chosen.instance());
+            request = request.afterFailureOf(chosen.instance());
         }
         // If no list of instances came in time, do not wait again.
         boolean isTried =

@@ -6,16 +6,18 @@ import java.util.Arrays;
 /** The requirements of a call for its instance. Immutable, so one request may be used for many calls. */
 public final class CallRequest {
     private static final String[] NONE = {};
-    private static final CallRequest ANY = new CallRequest(false, 0, NONE);
+    private static final CallRequest ANY = new CallRequest(false, 0, NONE, NONE);
 
     private final boolean hasKey;
     private final long keyHash;
     private final String[] avoided;
+    private final String[] failedZones;
 
-    private CallRequest(boolean hasKey, long keyHash, String[] avoided) {
+    private CallRequest(boolean hasKey, long keyHash, String[] avoided, String[] failedZones) {
         this.hasKey = hasKey;
         this.keyHash = keyHash;
         this.avoided = avoided;
+        this.failedZones = failedZones;
     }
 
     /** Accepts any instance. */
@@ -27,22 +29,43 @@ public final class CallRequest {
      * Calls with the same key should go to the same instance. Only {@link LoadBalancingStrategy#CONSISTENT_HASH} uses the key.
      */
     public static CallRequest withKey(String key) {
-        return new CallRequest(true, Hash.of(key), NONE);
+        return new CallRequest(true, Hash.of(key), NONE, NONE);
     }
 
     /**
-     * The same request, which avoids an instance, for example after its failure. That instance is chosen only if there is no
-     * other.
+     * The same request, which avoids an instance. That instance is chosen only if there is no other. For a retry, use
+     * {@link #afterFailureOf}.
      */
     public CallRequest avoiding(ServiceInstance instance) {
-        String[] more = Arrays.copyOf(avoided, avoided.length + 1);
-        more[avoided.length] = instance.id();
-        return new CallRequest(hasKey, keyHash, more);
+        return new CallRequest(hasKey, keyHash, append(avoided, instance.id()), failedZones);
+    }
+
+    /**
+     * The request for a retry, which {@linkplain #avoiding avoids} the instance that failed. A caller that has a
+     * {@linkplain LoadBalancerConfig#zone() zone} also prefers the zones in which this call has not failed, because a
+     * whole zone may be down while its instances are still registered.
+     */
+    public CallRequest afterFailureOf(ServiceInstance instance) {
+        return new CallRequest(hasKey, keyHash, append(avoided, instance.id()), append(failedZones, instance.zone()));
+    }
+
+    private static String[] append(String[] names, String name) {
+        String[] more = Arrays.copyOf(names, names.length + 1);
+        more[names.length] = name;
+        return more;
     }
 
     boolean avoids(Member member) {
-        for (String id : avoided) {
-            if (id.equals(member.id())) {
+        return contains(avoided, member.id());
+    }
+
+    boolean hasFailedInZoneOf(Member member) {
+        return failedZones.length > 0 && contains(failedZones, member.instance().zone());
+    }
+
+    private static boolean contains(String[] names, String wanted) {
+        for (String name : names) {
+            if (name.equals(wanted)) {
                 return true;
             }
         }

@@ -11,7 +11,8 @@ import java.util.Objects;
  * @param strategy how calls are distributed
  * @param zone the caller's zone, as in {@link io.balsa.statemachine.session.ServiceInstance#zone()}; empty for no preference.
  *     Calls stay in this zone while it has its share of the available instances, if callers are evenly distributed over the
- *     zones. If it has fewer, some calls go to zones with more instances
+ *     zones. If it has fewer, some calls go to zones with more instances. A
+ *     {@linkplain CallRequest#afterFailureOf retry} prefers another zone
  * @param slowStart how long a new instance gets fewer calls than its weight says, starting with 10 %; zero for no slow start
  * @param ejection the rule by which a failing instance gets no calls for some time
  */

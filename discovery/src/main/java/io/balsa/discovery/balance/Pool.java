@@ -327,7 +327,7 @@ final class Pool {
             double shares = sharing.stream().mapToDouble(Member::share).sum();
             amendments = new Amendments(chooser, usable.size(), shares, random);
         }
-        return new Candidates(chooser, usable.toArray(Member[]::new), random);
+        return new Candidates(chooser, usable.toArray(Member[]::new), config, random);
     }
 
     private Chooser chooser(List<Member> sharing) {
@@ -364,7 +364,7 @@ final class Pool {
         Chooser refusing = (request, attempt) -> {
             throw failure.get();
         };
-        return new Candidates(refusing, new Member[0], random);
+        return new Candidates(refusing, new Member[0], config, random);
     }
 
     /** Drops the candidates, because no watch updates the list any more. The counters of the members stay. */

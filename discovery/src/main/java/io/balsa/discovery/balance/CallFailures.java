@@ -43,7 +43,10 @@ public final class CallFailures {
             "org.apache.http.conn.ConnectTimeoutException",
             "org.apache.hc.client5.http.ConnectTimeoutException");
 
-    /** The JDK's sockets and Jetty throw the same class for a timeout of a read. */
+    /**
+     * The JDK's sockets and Jetty throw the same class for a timeout of a read. These are prefixes, because the JDK
+     * appends the address under {@code jdk.includeInExceptions=hostInfo}.
+     */
     private static final Set<String> CONNECT_TIMEOUT_MESSAGES = Set.of("Connect timed out", "Connect Timeout");
 
     private CallFailures() {}
@@ -89,7 +92,7 @@ public final class CallFailures {
                 || cause instanceof UnresolvedAddressException
                 || CONNECT_TIMEOUTS.contains(cause.getClass().getName())
                 || (cause instanceof SocketTimeoutException
-                        && CONNECT_TIMEOUT_MESSAGES.contains(String.valueOf(cause.getMessage())));
+                        && CONNECT_TIMEOUT_MESSAGES.stream().anyMatch(String.valueOf(cause.getMessage())::startsWith));
     }
 
     /** If an instance dies after it has read a request, HttpURLConnection and OkHttp connect again, and throw the failure of that. */

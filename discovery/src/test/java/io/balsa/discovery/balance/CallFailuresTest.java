@@ -239,4 +239,15 @@ class CallFailuresTest {
                 .noneMatch(CallFailures::isNotSent)
                 .noneMatch(CallFailures::isOfInstance);
     }
+
+    /** With {@code jdk.includeInExceptions=hostInfo}, the JDK appends the address to its message. */
+    @Test
+    void aConnectTimeoutMayNameItsAddress() {
+        ServiceInstance instance = ServiceInstance.of("orders", "o1", "10.0.0.7", 8080);
+
+        assertThat(List.of("Connect timed out: /10.0.0.7:8080", "Connect timed out: orders.shop/10.0.0.7:8080"))
+                .allMatch(message -> CallFailures.isNotSentTo(instance, new SocketTimeoutException(message)));
+        assertThat(List.of("Connect timed out: /10.0.0.8:8080", "Read timed out: /10.0.0.7:8080"))
+                .noneMatch(message -> CallFailures.isNotSentTo(instance, new SocketTimeoutException(message)));
+    }
 }

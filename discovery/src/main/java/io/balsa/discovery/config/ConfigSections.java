@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -28,8 +27,8 @@ public final class ConfigSections {
             StringWriter text = new StringWriter();
             new YamlUnicodeReader(in).transferTo(text);
             // Like a node, accept a tab in an otherwise empty line.
-            root = new Compose(LoadSettings.builder().build())
-                    .composeString(text.toString().replaceAll("(?m)^[ \\t]++$", ""))
+            root = YamlTree.compose(
+                            LoadSettings.builder().build(), text.toString().replaceAll("(?m)^[ \\t]++$", ""))
                     .orElseThrow(() -> new IllegalArgumentException("the file is empty"));
         } catch (MarkedYamlEngineException e) {
             // Not as the cause, whose message quotes the line, which may have a secret.

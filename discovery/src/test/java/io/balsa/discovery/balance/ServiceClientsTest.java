@@ -78,6 +78,8 @@ class ServiceClientsTest {
                         "the file is empty",
                         "network: {",
                         "not valid YAML in line 1",
+                        "other: " + "[".repeat(20_000) + "]".repeat(20_000),
+                        "line 1: nested more than 200 levels deep",
                         "network: {retry: 3}",
                         "expected a mapping in line 1",
                         "network: {retry: {attempts: 3}}",

@@ -1,6 +1,7 @@
 package io.balsa.server.config;
 
 import io.balsa.discovery.config.EnvironmentReferences;
+import io.balsa.discovery.config.YamlTree;
 import io.balsa.raft.storage.FileOwners;
 import io.balsa.server.TextFiles;
 import io.balsa.statemachine.session.UnicodeText;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -150,7 +150,8 @@ final class ConfigTree {
 
     private Optional<Node> compose(String text) {
         try {
-            return new Compose(LoadSettings.builder().setLabel(file.toString()).build()).composeString(text);
+            return YamlTree.compose(
+                    LoadSettings.builder().setLabel(file.toString()).build(), text);
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark()
                     .or(e::getContextMark)
@@ -200,7 +201,11 @@ final class ConfigTree {
         return below;
     }
 
-    private void readSection(String path, Node node) {
+    private void readSection(String path, Node node, int depth) {
+        if (depth > YamlTree.MAX_DEPTH) {
+            throw ConfigException.at(
+                    file, line(node), "cap: aliases nest it more than " + YamlTree.MAX_DEPTH + " levels deep");
+        }
         if (!(node instanceof MappingNode mapping)) {
             if (path.equals("cap")) {
                 throw wrongKind(path, node, "a mapping, such as {strategy: cp}");
@@ -213,13 +218,13 @@ final class ConfigTree {
             if (values.containsKey(childPath)) {
                 throw ConfigException.at(file, line(tuple.getKeyNode()), childPath + ": given twice");
             }
-            readSection(childPath, tuple.getValueNode());
+            readSection(childPath, tuple.getValueNode(), depth + 1);
         }
     }
 
     private void readChild(String path, String pattern, int line, Node node) {
         if (path.equals("cap") || path.startsWith("cap.")) {
-            readSection(path, node);
+            readSection(path, node, 1);
             return;
         }
         Optional<ConfigKey> leaf = Spelling.keyAt(pattern);

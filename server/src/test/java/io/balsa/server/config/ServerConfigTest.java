@@ -248,7 +248,11 @@ class ServerConfigTest {
                 Arguments.of(
                         "cluster: {id: a}\n---\ncluster: {id: b}\n", ":2: not valid YAML: but found another document"),
                 Arguments.of("nodes: []\nnode: {id: a}\n", ": nodes: missing; this key is required"),
-                Arguments.of("nodes: &all [*all]\n", ":1: "));
+                Arguments.of("nodes: &all [*all]\n", ":1: "),
+                Arguments.of("nodes: " + "[".repeat(20_000), ":1: not valid YAML: nested more than 200 levels deep"),
+                Arguments.of("cap: " + "{a: ".repeat(20_000), ":1: not valid YAML: nested more than 200 levels deep"),
+                Arguments.of("nodes:\n" + "- ".repeat(20_000), ":2: not valid YAML: nested more than 200 levels deep"),
+                Arguments.of("cap: &own {a: *own}\n", ":1: cap: aliases nest it more than 200 levels deep"));
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * a log to copies whose classes were {@linkplain Reloading reloaded}, each with one such difference.
  *
  * <p>The application's supplier belongs to the original classes, so those copies come from the constructor without parameters. If there is none,
- * or it gives another state than the supplier, this check finds nothing.
+ * or it gives another state than the supplier, this check is skipped, with a warning.
  */
 final class OtherMachines {
     /** Two enum constants keep their order in one of two reloads, so these all miss it once in a thousand times. */
@@ -42,10 +43,12 @@ final class OtherMachines {
                     + " sorted collection)";
 
     private final Supplier<? extends Copy<?>> supplied;
+    private final Consumer<String> warnings;
     private final Class<?> type;
     private final boolean isMachine;
     private final Machine reference;
     private final List<Machine> others = new ArrayList<>();
+    private boolean hasWarned;
 
     /** Makes copies. */
     private interface Factory {
@@ -61,9 +64,11 @@ final class OtherMachines {
         }
     }
 
-    OtherMachines(Supplier<? extends Copy<?>> supplied) {
+    /** @param warnings gets the reason and the remedy, the first time that the check is skipped */
+    OtherMachines(Supplier<? extends Copy<?>> supplied, Consumer<String> warnings) {
         Copy<?> sample = supplied.get();
         this.supplied = supplied;
+        this.warnings = warnings;
         this.type = sample.state().get().getClass();
         this.isMachine = type == sample.machine().getClass();
         this.reference = machine("", Optional.empty());
@@ -111,12 +116,8 @@ final class OtherMachines {
 
     /** The shortest part of a log for which a copy on another machine differs; empty if none does. */
     Optional<Fault> check(List<LogEntry> log) {
-        Optional<Run> expected = run(reference.factory(), log).filter(OtherMachines::hasSucceeded);
-        Optional<Run> constructed = run(() -> copyFrom(type.getClassLoader()), log);
-        if (expected.isEmpty()
-                || constructed
-                        .flatMap(own -> run(supplied::get, log).filter(own::isLike))
-                        .isEmpty()) {
+        Optional<Run> expected = run(reference.factory(), log).filter(this::hasSucceeded);
+        if (expected.isEmpty() || !isConstructedLikeSupplied(log)) {
             return Optional.empty();
         }
         return others.stream()
@@ -126,12 +127,41 @@ final class OtherMachines {
                         log, part -> run(reference.factory(), part).flatMap(own -> compare(own, other, part))));
     }
 
-    /** The original classes have applied the log, so a failure is due to the reloading, such as a class that a library shares. */
-    private static boolean hasSucceeded(Run run) {
-        return run.outcomes().stream().allMatch(outcome -> outcome.failure().isEmpty());
+    private boolean isConstructedLikeSupplied(List<LogEntry> log) {
+        boolean isAlike = run(() -> copyFrom(type.getClassLoader()), log)
+                .flatMap(own -> run(supplied::get, log).filter(own::isLike))
+                .isPresent();
+        if (!isAlike) {
+            warn("its no-argument constructor builds another state than the supplier. Make both build the same state");
+        }
+        return isAlike;
     }
 
-    private static Optional<Fault> compare(Run expected, Machine other, List<LogEntry> log) {
+    /** The original classes have applied the log, so a failure is due to the reloading, such as a class that a library shares. */
+    private boolean hasSucceeded(Run run) {
+        Optional<String> failure = run.outcomes().stream()
+                .map(Outcome::failure)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        failure.ifPresent(this::warnOfFailure);
+        return failure.isEmpty();
+    }
+
+    private void warnOfFailure(String failure) {
+        warn("a copy with reloaded classes failed with " + failure
+                + ". Make the state work when a second class loader loads it, without setup by the test");
+    }
+
+    private void warn(String reason) {
+        if (!hasWarned) {
+            hasWarned = true;
+            warnings.accept("StateSimulation can't check " + type.getName()
+                    + " for reads of the clock, enums as hash keys, and the order of Set.of and Map.of: " + reason
+                    + ".");
+        }
+    }
+
+    private Optional<Fault> compare(Run expected, Machine other, List<LogEntry> log) {
         return run(other.factory(), log).filter(run -> !run.isLike(expected)).map(run -> {
             List<String> outcomes = new ArrayList<>();
             for (int i = 0; i < log.size(); i++) {
@@ -147,13 +177,21 @@ final class OtherMachines {
     }
 
     /** Returns empty if such a copy can't be made. */
-    private static Optional<Run> run(Factory factory, List<LogEntry> log) {
+    private Optional<Run> run(Factory factory, List<LogEntry> log) {
         try {
             Copy<?> copy = factory.create();
             List<Outcome> outcomes = log.stream().map(copy::apply).toList();
             return Optional.of(new Run(outcomes, copy.written()));
+        } catch (NoSuchMethodException e) {
+            warn(
+                    "it has no no-argument constructor. Make it a top-level or static nested class with such a constructor");
         } catch (ReflectiveOperationException | IOException | RuntimeException | LinkageError e) {
-            return Optional.empty();
+            warnOfFailure(rootCause(e).toString());
         }
+        return Optional.empty();
+    }
+
+    private static Throwable rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 }

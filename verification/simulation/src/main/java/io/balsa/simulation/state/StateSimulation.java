@@ -138,7 +138,8 @@ public final class StateSimulation<S> {
         if (commands.isEmpty()) {
             throw new IllegalStateException("a simulation needs a command");
         }
-        OtherMachines machines = new OtherMachines(newCopy);
+        // A test may have no logging backend, and then a logged warning would be lost.
+        OtherMachines machines = new OtherMachines(newCopy, warning -> System.err.println("WARNING: " + warning));
         for (long seed = seeds.first(); seed < seeds.first() + seeds.count(); seed++) {
             checkCopies(seed, machines);
         }

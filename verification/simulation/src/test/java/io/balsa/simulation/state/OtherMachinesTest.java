@@ -8,13 +8,20 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.balsa.raft.ReplicatedStateMachine;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -183,5 +190,78 @@ class OtherMachinesTest {
             servers.detachAppender(log);
         }
         assertThat(log.list).extracting(ILoggingEvent::getMessage).containsExactly("afterwards");
+    }
+
+    private static class WithParameter extends Prices {
+        WithParameter(int first) {
+            changes = first;
+        }
+    }
+
+    /** Stands for a state whose library has registered the original class. */
+    private static class NotReloadable extends Answering {
+        @Override
+        Object answer() {
+            if (getClass().getClassLoader().getClass().getName().endsWith("Reloading")) {
+                throw new IllegalStateException("a library rejects this class");
+            }
+            return "";
+        }
+    }
+
+    /** Not static, so the constructor of its class has a parameter. */
+    private Prices anonymous() {
+        return new Answering() {
+            @Override
+            Object answer() {
+                return LocalDate.now(ZoneOffset.UTC).getYear() > 0;
+            }
+        };
+    }
+
+    private static List<String> warningsOfTwoChecks(Supplier<Prices> state) {
+        List<String> warnings = new ArrayList<>();
+        OtherMachines machines = new OtherMachines(
+                () -> {
+                    ReplicatedStateMachine<Prices> machine = new ReplicatedStateMachine<>(state);
+                    return new Copy<>(machine::state, machine);
+                },
+                warnings::add);
+        List<LogEntry> log = List.of(new LogEntry(1, 1, EntryType.COMMAND, 0, "tea=1".getBytes(UTF_8)));
+        assertThat(machines.check(log)).isEmpty();
+        assertThat(machines.check(log)).isEmpty();
+        return warnings;
+    }
+
+    @Test
+    void aSkippedCheckIsReportedOnceWithItsRemedy() {
+        Map.<Supplier<Prices>, String>of(
+                        this::anonymous,
+                        "Make it a top-level or static nested class",
+                        () -> new WithParameter(1),
+                        "has no no-argument constructor",
+                        () -> new WithInjectedClock(() -> 7),
+                        "builds another state than the supplier",
+                        NotReloadable::new,
+                        "a library rejects this class")
+                .forEach((state, reason) -> assertThat(warningsOfTwoChecks(state))
+                        .singleElement()
+                        .asString()
+                        .contains(state.get().getClass().getName(), "reads of the clock", reason));
+        assertThat(warningsOfTwoChecks(Harmless::new)).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void aSimulationThatSkipsTheCheckSaysSoAndPasses() {
+        PrintStream original = System.err;
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(output, true, UTF_8));
+        try {
+            simulation(this::anonymous).run(1);
+        } finally {
+            System.setErr(original);
+        }
+        assertThat(output.toString(UTF_8)).containsOnlyOnce("WARNING: StateSimulation can't check");
     }
 }

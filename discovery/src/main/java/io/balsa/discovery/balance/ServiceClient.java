@@ -1,5 +1,6 @@
 package io.balsa.discovery.balance;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.ThreadTimer;
@@ -46,13 +47,6 @@ public final class ServiceClient {
     /** The timer of all clients. Its thread ends when it is idle. */
     private static final Timer TIMER = new ThreadTimer("balsa-service-client");
 
-    private static final CircuitBreakerConfig USUAL_BREAKER = CircuitBreakerConfig.custom()
-            .slidingWindowSize(100)
-            .minimumNumberOfCalls(20)
-            .failureRateThreshold(50)
-            .waitDurationInOpenState(Duration.ofSeconds(10))
-            .build();
-
     private final LoadBalancer balancer;
     private final RetryConfig retry;
     private final BiPredicate<ServiceInstance, Throwable> retried;
@@ -81,13 +75,24 @@ public final class ServiceClient {
     }
 
     static ServiceClient over(LoadBalancer balancer, Timer timer) {
-        return new ServiceClient(
+        return OptionalLibrary.RESILIENCE4J.use(() -> new ServiceClient(
                 balancer,
                 RetryConfig.defaults(),
                 CallFailures::isNotSentTo,
                 CallFailures::isOfInstance,
-                CircuitBreaker.of(balancer.service(), USUAL_BREAKER),
-                timer);
+                defaultBreaker(balancer.service()),
+                timer));
+    }
+
+    private static CircuitBreaker defaultBreaker(String service) {
+        return CircuitBreaker.of(
+                service,
+                CircuitBreakerConfig.custom()
+                        .slidingWindowSize(100)
+                        .minimumNumberOfCalls(20)
+                        .failureRateThreshold(50)
+                        .waitDurationInOpenState(Duration.ofSeconds(10))
+                        .build());
     }
 
     /** The same with another number of attempts and other waits. */

@@ -1,5 +1,6 @@
 package io.balsa.discovery.consul;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.consul.ConsulClients;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
@@ -83,8 +84,10 @@ public final class ConsulDiscovery {
      * @param address of the agent: {@code http://127.0.0.1:8500}, {@code https://…}, or host and port alone
      */
     public static ServiceDiscovery connect(String address, ConsulDiscoveryOptions options, DiscoveryOptions discovery) {
-        Consul client = ConsulClients.connect(
-                ConsulClients.url(address), options.requestTimeout(), ConsulClients.connections(IDLE_CONNECTIONS));
-        return RegistryDiscovery.over(new ConsulRegistry(client, options, client::destroy), discovery);
+        return OptionalLibrary.CONSUL_CLIENT.use(() -> {
+            Consul client = ConsulClients.connect(
+                    ConsulClients.url(address), options.requestTimeout(), ConsulClients.connections(IDLE_CONNECTIONS));
+            return RegistryDiscovery.over(new ConsulRegistry(client, options, client::destroy), discovery);
+        });
     }
 }

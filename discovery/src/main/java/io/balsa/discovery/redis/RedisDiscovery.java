@@ -1,5 +1,6 @@
 package io.balsa.discovery.redis;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.redis.ClusterServers;
 import io.balsa.backends.redis.LettuceNetty;
 import io.balsa.backends.redis.OwnClient;
@@ -7,10 +8,10 @@ import io.balsa.backends.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
-import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.resource.ClientResources;
 
 /**
  * A service registry in Redis, 6.0 or newer, through the client Lettuce.
@@ -54,7 +55,8 @@ public final class RedisDiscovery {
      * @param uri such as {@code redis://localhost:6379}
      */
     public static ServiceDiscovery connect(String uri) {
-        return connect(RedisURI.create(uri), RedisDiscoveryOptions.defaults(), DiscoveryOptions.defaults());
+        return OptionalLibrary.LETTUCE.use(
+                () -> connect(RedisURI.create(uri), RedisDiscoveryOptions.defaults(), DiscoveryOptions.defaults()));
     }
 
     /**
@@ -63,7 +65,7 @@ public final class RedisDiscovery {
     public static ServiceDiscovery connect(RedisURI uri, RedisDiscoveryOptions redisOptions, DiscoveryOptions options) {
         OwnClient client = OwnClient.open(redisOptions.requestTimeout());
         return over(
-                client.client(),
+                client.client().getResources(),
                 RedisServers.of(client.client(), uri, true, redisOptions.requestTimeout()),
                 redisOptions,
                 options,
@@ -79,7 +81,7 @@ public final class RedisDiscovery {
     public static ServiceDiscovery on(
             RedisClient client, RedisURI uri, RedisDiscoveryOptions redisOptions, DiscoveryOptions options) {
         return over(
-                client,
+                client.getResources(),
                 RedisServers.of(client, uri, true, redisOptions.requestTimeout()),
                 redisOptions,
                 options,
@@ -97,16 +99,16 @@ public final class RedisDiscovery {
      */
     public static ServiceDiscovery on(
             RedisClusterClient client, RedisDiscoveryOptions redisOptions, DiscoveryOptions options) {
-        return over(client, new ClusterServers(client), redisOptions, options, () -> {});
+        return over(client.getResources(), new ClusterServers(client), redisOptions, options, () -> {});
     }
 
     private static ServiceDiscovery over(
-            AbstractRedisClient client,
+            ClientResources resources,
             RedisServers servers,
             RedisDiscoveryOptions redisOptions,
             DiscoveryOptions options,
             Runnable closeClient) {
-        LettuceNetty.check(client.getResources(), closeClient);
+        LettuceNetty.check(resources, closeClient);
         return RegistryDiscovery.over(new RedisRegistry(servers, redisOptions, closeClient), options);
     }
 }

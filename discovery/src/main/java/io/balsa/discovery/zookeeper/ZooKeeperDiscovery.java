@@ -1,5 +1,6 @@
 package io.balsa.discovery.zookeeper;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.zookeeper.ZooKeeperClients;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
@@ -66,8 +67,10 @@ public final class ZooKeeperDiscovery {
      */
     public static ServiceDiscovery connect(
             String servers, ZooKeeperDiscoveryOptions zooKeeper, DiscoveryOptions options) {
-        CuratorFramework client =
-                ZooKeeperClients.connect(servers, zooKeeper.requestTimeout(), zooKeeper.sessionTimeout());
-        return RegistryDiscovery.over(new ZooKeeperRegistry(client, true, zooKeeper, true), options);
+        return OptionalLibrary.CURATOR.use(() -> {
+            CuratorFramework client =
+                    ZooKeeperClients.connect(servers, zooKeeper.requestTimeout(), zooKeeper.sessionTimeout());
+            return RegistryDiscovery.over(new ZooKeeperRegistry(client, true, zooKeeper, true), options);
+        });
     }
 }

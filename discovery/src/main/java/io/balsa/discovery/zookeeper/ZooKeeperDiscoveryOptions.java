@@ -1,5 +1,6 @@
 package io.balsa.discovery.zookeeper;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.zookeeper.ZooKeeperClients;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,11 @@ public record ZooKeeperDiscoveryOptions(
     /** Under {@code /services}, 10 s for a request, sessions of 30 s, no payload, open to all clients. */
     public static ZooKeeperDiscoveryOptions defaults() {
         return new ZooKeeperDiscoveryOptions(
-                "/services", Duration.ofSeconds(10), Duration.ofSeconds(30), false, ZooDefs.Ids.OPEN_ACL_UNSAFE);
+                "/services",
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(30),
+                false,
+                OptionalLibrary.CURATOR.use(() -> ZooDefs.Ids.OPEN_ACL_UNSAFE));
     }
 
     /** The same under another base path. */

@@ -1,5 +1,6 @@
 package io.balsa.lock.consul;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.consul.ConsulClients;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LeasingLock;
@@ -103,7 +104,7 @@ public final class ConsulLock {
      * @param leases how leases behave
      */
     public static DistributedLock connect(String address, ConsulLockOptions options, LockOptions leases) {
-        return connect(address, options, leases, ConsulBackend.MIN_TTL);
+        return OptionalLibrary.CONSUL_CLIENT.use(() -> connect(address, options, leases, ConsulBackend.MIN_TTL));
     }
 
     /** @param shortestTtl the shortest TTL that the servers accept */

@@ -2,6 +2,7 @@ package io.balsa.lock.redis;
 
 import io.balsa.backends.Loop;
 import io.balsa.backends.LoopThread;
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.redis.LettuceNetty;
 import io.balsa.backends.redis.MasterServer;
 import io.balsa.backends.redis.OwnClient;
@@ -71,7 +72,7 @@ public final class RedisLock {
 
     /** Like {@link #connect(String)}, usually with {@link LockOptions#renewing}. */
     public static DistributedLock connect(String uri, LockOptions options) {
-        return connect(RedisURI.create(uri), RedisLockOptions.defaults(), options);
+        return OptionalLibrary.LETTUCE.use(() -> connect(RedisURI.create(uri), RedisLockOptions.defaults(), options));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.lock.zookeeper;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.zookeeper.ZooKeeperClients;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LeasingLock;
@@ -93,8 +94,10 @@ public final class ZooKeeperLock {
      * @param servers the addresses, such as {@code host1:2181,host2:2181,host3:2181}
      */
     public static DistributedLock connect(String servers, ZooKeeperLockOptions zooKeeper, LockOptions options) {
-        CuratorFramework client =
-                ZooKeeperClients.connect(servers, zooKeeper.requestTimeout(), zooKeeper.sessionTimeout());
-        return LeasingLock.over(new ZooKeeperBackend(client, true, zooKeeper), options);
+        return OptionalLibrary.CURATOR.use(() -> {
+            CuratorFramework client =
+                    ZooKeeperClients.connect(servers, zooKeeper.requestTimeout(), zooKeeper.sessionTimeout());
+            return LeasingLock.over(new ZooKeeperBackend(client, true, zooKeeper), options);
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.lock.zookeeper;
 
+import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.zookeeper.ZooKeeperClients;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -41,7 +42,7 @@ public record ZooKeeperLockOptions(
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(30),
                 ManagementFactory.getRuntimeMXBean().getName(),
-                ZooDefs.Ids.OPEN_ACL_UNSAFE);
+                OptionalLibrary.CURATOR.use(() -> ZooDefs.Ids.OPEN_ACL_UNSAFE));
     }
 
     /** The same under another root. */

@@ -3,6 +3,8 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
@@ -134,6 +136,31 @@ class FormerClusterTest {
                             .map(KeyValue::text))
                     .contains("client 2");
             assertThat(later.status().lastIndex()).isGreaterThan(held.token());
+        }
+    }
+
+    @Test
+    void aClientOfOneFollowerFindsTheRecoveredClusterAtTheLastLeadersAddress() throws Exception {
+        SessionOptions options = SessionOptions.builder()
+                .ttl(Duration.ofMinutes(10))
+                .requestTimeout(JarProcess.PATIENCE)
+                .build();
+        for (String follower : List.of("n2", "n3")) {
+            nodes.running()
+                    .get(0)
+                    .changeMembers(new MembershipChange.Demote(NodeId.of(follower)))
+                    .join();
+        }
+        try (Session session = Session.connect(nodes.clientAddresses().get(1), options)) {
+            session.keyValues().put("cluster", bytes("former"));
+            // With n1 alone, no follower can forward the last command.
+            nodes.close();
+            nodes.start("n1");
+            long revision = session.keyValues().put("cluster", bytes("former"));
+
+            nodes.close();
+            recover();
+            assertThat(acquire(session).token()).isGreaterThan(revision);
         }
     }
 

@@ -23,6 +23,8 @@ import io.balsa.statemachine.access.AccessEvent;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -39,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of real nodes with users, which know only the address of n1. */
 @Tag("slow")
@@ -139,6 +143,46 @@ class ReplacedNodesTest implements AccessObserver {
         assertThat(status(new NettyRaftService(learned, cluster, limits, Tls.NONE, user, threads)))
                 .asString()
                 .contains("not the one that named this address");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shop"})
+    void aNewClusterWithTheSameIdReplacesTheLastLeaderOnlyOnceTheOthersAreGone(String wantedId) {
+        int port = LocalPorts.free();
+        CoordinationNode n1 = start(node("n1", first).clientPort(port));
+        n1.awaitReady(LONG);
+        CoordinationNode n2 = join(n1, node("n2", second));
+        HostAndPort configured = HostAndPort.parse(n2.clientAddress());
+        HostAndPort leader = HostAndPort.parse(n1.clientAddress());
+        long millis = LONG.toMillis();
+        ServiceConnectionLimits limits = new ServiceConnectionLimits(1 << 20, millis, millis, millis, millis, 1);
+        NetworkThreads threads = keep(NetworkThreads.create("test", 1));
+        ClientCluster cluster = ClientCluster.of(wantedId, List.of(configured), limits, Tls.NONE, threads);
+        Function<HostAndPort, NettyRaftService> connector =
+                address -> keep(new NettyRaftService(address, cluster, limits, Tls.NONE, Optional.empty(), threads));
+        assertThat(connector
+                        .apply(configured)
+                        .submit(new ClientRequest.Status())
+                        .join())
+                .isInstanceOf(ClientResponse.Status.class);
+        Command put = Command.newBuilder()
+                .setVersion(1)
+                .setSession(7)
+                .setSequence(1)
+                .setPut(Put.newBuilder().setKey("key"))
+                .build();
+        assertThat(connector
+                        .apply(leader)
+                        .submit(new ClientRequest.Propose(put.toByteArray()))
+                        .join())
+                .isInstanceOf(ClientResponse.Applied.class);
+
+        n1.close();
+        start(node("n1", "127.0.0.1:" + LocalPorts.free()).clientPort(port));
+        assertThat(status(connector.apply(leader))).asString().contains("not the one that named this address");
+
+        n2.close();
+        await().until(() -> status(connector.apply(leader)) instanceof ClientResponse.Status);
     }
 
     private static ClientResponse status(NettyRaftService server) {

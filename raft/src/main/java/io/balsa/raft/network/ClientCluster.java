@@ -36,6 +36,8 @@ import java.util.stream.Collectors;
  * <p>An address that a server has named may mean something else in the client's network, or be reused later, and clusters often share an ID. So
  * each server lists its own data directory and those of its peers. At such an address, the list must overlap with those of the servers that the
  * client has accepted before. This prevents accidents; only TLS authenticates a server.
+ *
+ * <p>The last leader's address is exempt, since an operator may recover the cluster there, with a new data directory.
  */
 public final class ClientCluster {
     private static final Log LOG = Log.of(ClientCluster.class);
@@ -72,6 +74,8 @@ public final class ClientCluster {
     private final RecentStores stores = new RecentStores(MAX_STORES);
     private final ProbeLookups probeLookups = new ProbeLookups();
     private volatile boolean isCoordination;
+    /** The server that applied the client's last command; null before the first. */
+    private volatile HostAndPort lastLeader;
     // Guarded by this.
     /** The server of the chosen cluster whose log reaches furthest; null before the choice. */
     private Met chosen;
@@ -233,7 +237,7 @@ public final class ClientCluster {
     /** Why the client does not use a server that has answered; empty if it does. */
     Optional<String> objection(HostAndPort address, Handshake.Welcome welcome) {
         String there = "'" + Frames.printable(welcome.clusterId()) + "'";
-        if (isLearned(address) && isStranger(welcome)) {
+        if (isLearned(address) && isStranger(welcome) && !mayBeReplacement(address, welcome)) {
             return Optional.of("this is cluster " + there + ", not the one that named this address");
         }
         if (!isChosen()) {
@@ -302,6 +306,23 @@ public final class ClientCluster {
                         && Collections.disjoint(stores.toList(), welcome.reply().getClusterStoresList()));
     }
 
+    /**
+     * Whether a server gets the same check as one at a configured address. While the client has a connection to its cluster, only a
+     * restored or recovered one can have replaced that.
+     */
+    private synchronized boolean mayBeReplacement(HostAndPort address, Handshake.Welcome welcome) {
+        return address.equals(lastLeader)
+                && (welcome.reply().getLastIndex() >= FIRST_OF_SUCCESSORS || connections.isEmpty());
+    }
+
+    /** Notes that a server has applied a command of the client. */
+    void appliedBy(HostAndPort address) {
+        // This runs for each command, and a volatile read costs less than a write.
+        if (!address.equals(lastLeader)) {
+            lastLeader = address;
+        }
+    }
+
     private boolean canCompareStores(Handshake.Welcome welcome) {
         return welcome.reply().getClusterStoresCount() > 0 && !stores.toList().isEmpty();
     }
@@ -309,16 +330,14 @@ public final class ClientCluster {
     // ---- the choice ------------------------------------------------------------------------------------------------
 
     void connected(ServerConnection connection) {
-        if (isChosen()) {
-            String clusterId = connection.server().orElseThrow().clusterId();
-            boolean isLate;
-            synchronized (this) {
-                connections.put(connection, clusterId);
-                isLate = !chosen.clusterId().equals(clusterId);
-            }
-            if (isLate) {
-                connection.leave("the client has changed to another cluster");
-            }
+        String clusterId = connection.server().orElseThrow().clusterId();
+        boolean isLate;
+        synchronized (this) {
+            connections.put(connection, clusterId);
+            isLate = isChosen() && !chosen.clusterId().equals(clusterId);
+        }
+        if (isLate) {
+            connection.leave("the client has changed to another cluster");
         }
     }
 

@@ -358,7 +358,7 @@ final class ServerConnection implements LinkConnection {
         private void read(byte[] content, int size) throws MalformedFrameException {
             CommonFrames.Numbered<ClientResponse> common = CommonFrames.readResponse(content, size);
             if (common != null) {
-                events.responded(common.id(), common.content());
+                responded(common.id(), common.content());
                 return;
             }
             ClientResponseFrame frame = Frames.parse(ClientResponseFrame.parser(), Arrays.copyOf(content, size));
@@ -366,8 +366,15 @@ final class ServerConnection implements LinkConnection {
                 events.pong();
                 dialer.cluster.meetAgain();
             } else {
-                events.responded(frame.getCorrelationId(), ClientCodec.fromFrame(frame));
+                responded(frame.getCorrelationId(), ClientCodec.fromFrame(frame));
             }
+        }
+
+        private void responded(long id, ClientResponse response) {
+            if (response instanceof ClientResponse.Applied) {
+                dialer.cluster.appliedBy(address);
+            }
+            events.responded(id, response);
         }
 
         @Override

@@ -18,15 +18,19 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** A client that knows addresses of two clusters uses only one of them. */
@@ -196,6 +200,40 @@ class ClientClusterTest {
         serve(address, "shop-new", "n1", 3, FakeService.echo());
         await().until(() -> ask(service) instanceof ClientResponse.Applied);
         assertThat(warnings()).isEmpty();
+    }
+
+    /** @param writes the nodes that apply the client's commands, in order; the other cluster then takes the address of n2 */
+    @ParameterizedTest
+    @CsvSource({
+        "'', n1 n2, true, true",
+        "'', n3 n2, true, true",
+        "'', n1 n2, false, false",
+        "shop, n1 n2, true, false",
+        "'', n1, true, false",
+        "'', n2 n1, true, false",
+        "'', n2 n3, true, false"
+    })
+    void atALearnedAddressItFollowsOnlyASuccessorOfTheLastLeader(
+            String wantedId, String writes, boolean isRecovered, boolean follows) throws Exception {
+        Map<String, HostAndPort> addresses =
+                Map.of("n2", serve("shop", "n2", 70), "n1", serve("shop", "n1", 70), "n3", serve("shop", "n3", 70));
+        ServiceConnectionLimits limits = Patience.CLIENT_LIMITS;
+        ClientCluster cluster = ClientCluster.of(wantedId, List.of(addresses.get("n1")), limits, Tls.NONE, threads);
+        Function<String, NettyRaftService> connector = node -> {
+            NettyRaftService service =
+                    new NettyRaftService(addresses.get(node), cluster, limits, Tls.NONE, Optional.empty(), threads);
+            open.add(service);
+            return service;
+        };
+        for (String node : writes.split(" ", -1)) {
+            assertThat(ask(connector.apply(node))).isInstanceOf(ClientResponse.Applied.class);
+        }
+
+        open.remove(0).close();
+        serve(addresses.get("n2"), "shop-2", "n2", isRecovered ? RECOVERED : 3, FakeService.echo());
+
+        assertThat(ask(connector.apply("n2")))
+                .isInstanceOf(follows ? ClientResponse.Applied.class : ClientResponse.Unavailable.class);
     }
 
     /** It has no data yet, and so its log does not reach as far as that of the former cluster. */

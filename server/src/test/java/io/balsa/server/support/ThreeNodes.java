@@ -64,6 +64,11 @@ public final class ThreeNodes implements AutoCloseable {
         running.forEach(ThreeNodes::awaitLeader);
     }
 
+    /** In the order of their starts. */
+    public List<CoordinationNode> running() {
+        return List.copyOf(running);
+    }
+
     public static void awaitLeader(CoordinationNode node) {
         await().atMost(JarProcess.PATIENCE).until(() -> node.status().leader().isPresent());
     }

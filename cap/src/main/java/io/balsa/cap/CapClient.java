@@ -38,7 +38,7 @@ import java.util.concurrent.CompletionException;
 /**
  * Reads and writes maps and services with the strategy {@code ap} at the nodes of a cluster, for example those of {@code balsa serve}. One
  * node that can be reached is enough, also without a quorum. The client asks the nodes in their order, and stays with the first that
- * answers. It also learns the other members, and asks them after those that it was given.
+ * answers. It also learns the other members, and uses them only until a node that it was given responds again.
  *
  * <p>Futures fail with a {@link io.balsa.raft.client.RequestException}: {@link NotAppliedException} if the request changed nothing, {@link
  * OutcomeUnknownException} if that is unknown; then the request may be repeated. An {@link AccessDeniedException} says that the user has no
@@ -86,7 +86,7 @@ public final class CapClient implements AutoCloseable {
     }
 
     /**
-     * Makes a client. It connects with the first request, or after 5 s to learn the members.
+     * Makes a client. It connects with the first request, and briefly before that to learn the members.
      *
      * @param addresses where nodes accept clients: {@code host:port}, separated by commas
      * @param requestTimeout how long a node may take to answer. To find a node that can be reached may take as long again

@@ -146,7 +146,8 @@ public final class RaftGroupClient implements AutoCloseable {
         }
 
         /**
-         * Creates the client. It connects when it is first used, or after 5 s to learn the members. The group need not run yet.
+         * Creates the client. It connects when it is first used, and briefly before that to learn the members. The group
+         * need not run yet.
          *
          * @throws io.balsa.raft.tls.TlsFileException if a file of the TLS options can't be used
          */

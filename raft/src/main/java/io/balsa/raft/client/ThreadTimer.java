@@ -256,6 +256,16 @@ public final class ThreadTimer implements Timer {
         }
     }
 
+    /** Whether {@link #close} was called. */
+    public boolean isClosed() {
+        lock.lock();
+        try {
+            return closed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Waits until the timer's thread has ended, after {@link #close}. Returns at once on that thread itself. */
     public void awaitEnd(long nanos) throws InterruptedException {
         Thread ending;

@@ -40,7 +40,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface StateClient extends TransactionClient, AutoCloseable {
     /**
-     * Makes a client with the usual options. It connects when it is first used, or after 5 s to learn the members.
+     * Makes a client with the usual options. It connects when it is first used, and briefly before that to learn the
+     * members.
      *
      * @param addresses the client addresses of one or more servers: {@code host:port,host:port}
      * @throws IllegalArgumentException if the addresses are malformed
@@ -50,7 +51,7 @@ public interface StateClient extends TransactionClient, AutoCloseable {
     }
 
     /**
-     * Makes a client. It connects when it is first used, or after 5 s to learn the members.
+     * Makes a client. It connects when it is first used, and briefly before that to learn the members.
      *
      * @param addresses the client addresses of one or more servers: {@code host:port,host:port}
      * @param options of which the request timeout and the cluster's id count; the others only if a session must be opened

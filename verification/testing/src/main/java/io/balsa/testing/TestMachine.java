@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 final class TestMachine implements ClientMachine {
     private final MovableClock clock = new MovableClock();
     private final List<ThreadTimer> timers = new CopyOnWriteArrayList<>();
+    /** The timers without those of leases, which may outlive their client. */
+    private final List<ThreadTimer> clientTimers = new CopyOnWriteArrayList<>();
+
     private final List<CuttableWay> ways = new CopyOnWriteArrayList<>();
     private final Set<Object> turns = ConcurrentHashMap.newKeySet();
     private final BackgroundWork work = new BackgroundWork(System::nanoTime);
@@ -66,14 +69,16 @@ final class TestMachine implements ClientMachine {
 
     @Override
     public ThreadTimer timer(String threadName) {
-        ThreadTimer timer = new ThreadTimer(threadName, clock);
-        timers.add(timer);
+        ThreadTimer timer = leaseTimer(threadName);
+        clientTimers.add(timer);
         return timer;
     }
 
     @Override
     public ThreadTimer leaseTimer(String threadName) {
-        return timer(threadName);
+        ThreadTimer timer = new ThreadTimer(threadName, clock);
+        timers.add(timer);
+        return timer;
     }
 
     @Override
@@ -105,6 +110,8 @@ final class TestMachine implements ClientMachine {
     public RaftService wayTo(String address, RaftService server) {
         CuttableWay way = new CuttableWay(this, address, server);
         ways.add(way);
+        // A client that was never used connects anew for each poll of the members.
+        ways.removeIf(former -> former.isClosed() && !former.isUsed());
         return way;
     }
 
@@ -153,9 +160,11 @@ final class TestMachine implements ClientMachine {
         return ways.stream().filter(way -> serves.test(way.address())).flatMap(CuttableWay::changesUnderWay);
     }
 
-    /** Whether the client has closed its connections, which is the last that it does. */
+    /** Whether the client has closed its connections and its timer. One that was never used closes only the former. */
     boolean isClosed() {
-        return !ways.isEmpty() && ways.stream().allMatch(CuttableWay::isClosed);
+        return !ways.isEmpty()
+                && ways.stream().allMatch(CuttableWay::isClosed)
+                && clientTimers.stream().allMatch(ThreadTimer::isClosed);
     }
 
     /** Returns when the client has all answers that the servers have sent before. */

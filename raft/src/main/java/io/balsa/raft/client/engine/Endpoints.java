@@ -111,7 +111,7 @@ public final class Endpoints {
         return new LinkedHashSet<>(connected.keySet());
     }
 
-    /** Disconnects from a server that is neither configured nor a member. */
+    /** Disconnects from a server. Calls can still use it if it is configured or a member. */
     void forget(String address) {
         notLeader(address);
         learned = learned.stream().filter(other -> !other.equals(address)).toList();
@@ -232,16 +232,35 @@ public final class Endpoints {
         return candidates;
     }
 
-    /** The servers to try for a part beside Raft: the known ones and then the other members, beginning with the last one that served. */
+    /** The servers to try for a part beside Raft: the last one that served, the known ones, and the other members. */
     List<String> candidatesForParts() {
         List<String> candidates = new ArrayList<>(known);
-        candidates.addAll(members);
         Collections.rotate(candidates, -Math.max(0, candidates.indexOf(lastForParts)));
+        candidates.addAll(members);
+        if (candidates.remove(lastForParts)) {
+            candidates.add(0, lastForParts);
+        }
         return withRetiredLast(candidates, lastForParts);
     }
 
     void servedPart(String address) {
         lastForParts = address;
+    }
+
+    /** The known servers in whose place calls use learned ones. No call would notice their return. */
+    List<String> bypassed() {
+        return isLearnedUsedForParts() ? known : retired;
+    }
+
+    /** Notes that a probe has reached a member. Requests for parts return to a known server, which is often the nearest. */
+    void reached(String address) {
+        if (isLearnedUsedForParts() && known.contains(address)) {
+            lastForParts = address;
+        }
+    }
+
+    private boolean isLearnedUsedForParts() {
+        return lastForParts != null && !known.contains(lastForParts);
     }
 
     /** Whether the client may follow a hint to this address. */

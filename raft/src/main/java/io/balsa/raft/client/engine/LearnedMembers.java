@@ -86,14 +86,25 @@ final class LearnedMembers {
                 && (!leader.canForward() || leader.equals(status.leader().orElse(null)));
     }
 
-    /** @param node the node of this cluster that has responded at the address; null if none has */
-    void probed(String address, NodeId node) {
-        if (node != null && advertised.containsKey(node)) {
+    /**
+     * Returns whether the probe has found a member.
+     *
+     * @param node the node of this cluster that has responded at the address; null if none has
+     */
+    boolean probed(String address, NodeId node) {
+        boolean isMember = node != null && advertised.containsKey(node);
+        if (isMember) {
             reached.put(address, advertised.get(node));
             unreachable.remove(address);
         } else if (configured.contains(address)) {
             unreachable.add(address);
         }
+        return isMember;
+    }
+
+    /** Whether a current member advertises an address, or has responded there. */
+    boolean leadsToMember(String address) {
+        return advertised.containsValue(address) || advertised.containsValue(reached.get(address));
     }
 
     /** Whether an address is configured or advertised. */

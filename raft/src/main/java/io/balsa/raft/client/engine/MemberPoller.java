@@ -26,11 +26,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Keeps the {@link LearnedMembers} of a client current, also while it is idle. It polls the status of the server that has served last, whose
  * connection is open anyway, and probes new addresses. Its requests are not {@link Call}s, so they are not traced, and no call waits for them.
- * Owned by the loop.
+ * A client that was never used disconnects after each poll, since servers limit their connections. Owned by the loop.
  */
 public final class MemberPoller {
     /** A client learns at most this many addresses. */
@@ -40,6 +41,9 @@ public final class MemberPoller {
 
     /** The clients of any number of groups that share connections poll at most ten times per second together, on average. */
     private static final long SPREAD_NANOS_PER_CLIENT = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** An unused client polls up to this much earlier, so that those of one process don't all connect at once. */
+    private static final long UNUSED_JITTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Backoff PROBES = Backoff.ofMillis(2_500, 60_000);
 
@@ -98,6 +102,9 @@ public final class MemberPoller {
     /** Stops the polls until a call succeeds, since each would cost a password check and a line in the audit log. */
     private boolean isDenied;
 
+    /** Whether any call has succeeded. */
+    private boolean isUsed;
+
     /** Whether a failure has caused a poll since the last tick. */
     private boolean hasPolledEarly;
 
@@ -126,6 +133,7 @@ public final class MemberPoller {
 
     /** Notes a successful call. A server that is new to the client suggests a membership change, so it is polled at once. */
     void served(String address) {
+        isUsed = true;
         isDenied = false;
         if (!address.equals(source)) {
             source = address;
@@ -160,10 +168,12 @@ public final class MemberPoller {
         cancelTick.run();
         if (isOpen()) {
             long spreadNanos = Math.max(0, servers.clients() - 1) * SPREAD_NANOS_PER_CLIENT;
-            cancelTick = loop.schedule(INTERVAL_NANOS + random.nextLong(spreadNanos + 1), () -> {
+            long intervalNanos = INTERVAL_NANOS - (isUsed ? 0 : random.nextLong(UNUSED_JITTER_NANOS));
+            cancelTick = loop.schedule(intervalNanos + random.nextLong(spreadNanos + 1), () -> {
                 scheduleTick();
                 hasPolledEarly = false;
                 refresh();
+                probeBypassed();
             });
         }
     }
@@ -225,7 +235,13 @@ public final class MemberPoller {
             takeBack = () -> service.takeBack(response);
             return response;
         });
-        whileOpen(sent, handler);
+        whileOpen(sent, response -> {
+            // A service without a connection is kept, since a new one would log the same failure again.
+            if (!isUsed && !(response instanceof ClientResponse.Unavailable)) {
+                disconnectIf(address::equals);
+            }
+            handler.accept(response);
+        });
     }
 
     private void update(String address, NodeStatus status) {
@@ -238,7 +254,7 @@ public final class MemberPoller {
         if (LearnedMembers.isCurrent(status)) {
             source = address;
             round.clear();
-            disconnectFormerMembers();
+            disconnectIf(other -> !isUsed || !(members.keeps(other) || other.equals(source)));
         } else if (status.exclusion().isPresent()) {
             pollNext();
         }
@@ -246,13 +262,13 @@ public final class MemberPoller {
     }
 
     /** A connection stays open until its calls have completed, since closing it would make their outcome unknown. */
-    private void disconnectFormerMembers() {
-        Set<String> former = endpoints.connectedAddresses();
-        former.removeIf(address -> members.keeps(address) || address.equals(source));
-        if (!former.isEmpty()) {
-            dispatcher.pending().copy().forEach(call -> call.server().ifPresent(former::remove));
-            former.forEach(endpoints::forget);
-            haveServed.removeAll(former);
+    private void disconnectIf(Predicate<String> isUnneeded) {
+        Set<String> unneeded = endpoints.connectedAddresses();
+        unneeded.removeIf(isUnneeded.negate());
+        if (!unneeded.isEmpty()) {
+            dispatcher.pending().copy().forEach(call -> call.server().ifPresent(unneeded::remove));
+            unneeded.forEach(endpoints::forget);
+            haveServed.removeAll(unneeded);
         }
     }
 
@@ -271,15 +287,28 @@ public final class MemberPoller {
         }
         nextProbeNanos = dispatcher.nanoTime() + PROBES.delayNanos(probeRounds++);
         for (String address : members.unconfirmed()) {
-            if (!address.equals(source) && probing.add(address)) {
-                whileOpen(Futures.begin(() -> servers.identify(address)), node -> {
-                    if (node != null && node.isEmpty()) {
-                        probeByStatus(address);
-                    } else {
-                        probed(address, node == null ? null : node.get());
-                    }
-                });
+            if (!address.equals(source)) {
+                probe(address);
             }
+        }
+    }
+
+    private void probe(String address) {
+        if (probing.add(address)) {
+            whileOpen(Futures.begin(() -> servers.identify(address)), node -> {
+                if (node != null && node.isEmpty()) {
+                    probeByStatus(address);
+                } else {
+                    probed(address, node == null ? null : node.get());
+                }
+            });
+        }
+    }
+
+    /** Looks for the configured servers that are down. A member is expected back, so its probes don't back off. */
+    private void probeBypassed() {
+        if (isOpen() && !isDenied) {
+            endpoints.bypassed().stream().filter(members::leadsToMember).forEach(this::probe);
         }
     }
 
@@ -302,7 +331,9 @@ public final class MemberPoller {
 
     private void probed(String address, NodeId node) {
         probing.remove(address);
-        members.probed(address, node);
+        if (members.probed(address, node)) {
+            endpoints.reached(address);
+        }
         publish(List.of());
     }
 

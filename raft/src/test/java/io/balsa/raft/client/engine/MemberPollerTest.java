@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which addresses a client learns and forgets. The test controls the servers and the time; each node advertises its name as its address. */
@@ -173,7 +175,9 @@ class MemberPollerTest implements MemberPoller.Servers {
     @ValueSource(booleans = {false, true})
     void anIdleClientFollowsAnyNumberOfReplacements(boolean older) {
         areOlder = older;
+        run("n0");
         connect("n0");
+        assertThat(askAny()).isCompleted();
         for (int i = 0; i <= 100; i++) {
             run("n" + i, "n" + (i + 1));
             timer.advance(POLL_MILLIS);
@@ -184,6 +188,109 @@ class MemberPollerTest implements MemberPoller.Servers {
         statuses.put("n0", statuses.get("n101"));
         timer.advance(POLL_MILLIS);
         assertThat(candidates()).containsExactly("n0", "n100");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnusedClientFollowsReplacementsAndKeepsNoConnection(boolean older) {
+        areOlder = older;
+        connect("n0");
+        for (int i = 0; i <= 100; i++) {
+            run("n" + i, "n" + (i + 1));
+            timer.advance(POLL_MILLIS);
+            assertThat(connected()).isEmpty();
+        }
+        assertThat(candidates()).containsExactlyInAnyOrder("n100", "n101", "n0").endsWith("n0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnusedClientAlsoDisconnectsIfItLearnsNothing(boolean isDenied) {
+        statuses.put("a", isDenied ? new ClientResponse.Denied("log in") : status("a", 0, "a"));
+        connect("a");
+        timer.advance(POLL_MILLIS);
+
+        assertThat(polled).containsExactly("a");
+        assertThat(connected()).isEmpty();
+    }
+
+    @Test
+    void aPollDoesNotDisconnectTheFirstCall() {
+        run("a");
+        connect("a");
+        calls = address -> null;
+        CompletableFuture<?> first = askAny();
+        timer.advance(POLL_MILLIS);
+
+        assertThat(polled).containsExactly("a");
+        assertThat(connected()).containsExactly("a");
+        assertThat(first).isNotDone();
+    }
+
+    /** The address {@code local} is another name of node a. */
+    @ParameterizedTest
+    @CsvSource({
+        "part, a, false",
+        "part, a, true",
+        "part, local, false",
+        "part, local, true",
+        "LOCAL, a, false",
+        "LOCAL, local, false",
+        "SESSION, a, false",
+        "SESSION, local, true"
+    })
+    void callsThatNeedNoLeaderReturnToTheConfiguredNode(String kind, String configured, boolean older) {
+        areOlder = older;
+        Supplier<CompletableFuture<?>> call =
+                () -> kind.equals("part") ? askAny() : read(ReadConsistency.valueOf(kind));
+        run("b", "a");
+        ClientResponse restarted = statuses.remove("a");
+        statuses.put(configured, restarted);
+        connect(configured);
+        assertThat(call.get()).isCompleted();
+
+        statuses.remove(configured);
+        // Long enough for probes to reach their maximum backoff.
+        for (int i = 0; i < 100; i++) {
+            assertThat(call.get()).isCompleted();
+            timer.advance(POLL_MILLIS);
+        }
+        assertThat(called).endsWith("b");
+
+        statuses.put(configured, restarted);
+        timer.advance(POLL_MILLIS);
+        called.clear();
+        assertThat(call.get()).isCompleted();
+        assertThat(called).containsExactly(configured);
+    }
+
+    /** Each attempt could cost a timeout. */
+    @Test
+    void requestsForPartsDoNotTryAConfiguredNodeWhileItIsDown() {
+        run("a", "b");
+        connect("a");
+        assertThat(askAny()).isCompleted();
+        statuses.remove("a");
+        assertThat(askAny()).isCompleted();
+        timer.advance(10 * POLL_MILLIS);
+
+        called.clear();
+        assertThat(askAny()).isCompleted();
+        assertThat(called).containsExactly("b");
+    }
+
+    @Test
+    void requestsForPartsTryAllConfiguredNodesBeforeLearnedOnes() {
+        run("a", "b", "c");
+        connect("a", "b");
+        calls = address -> address.equals("b") ? ANSWER : DOWN;
+        assertThat(askAny()).isCompleted();
+        timer.advance(POLL_MILLIS);
+
+        called.clear();
+        calls = address -> DOWN;
+        assertThat(askAny()).isCompletedExceptionally();
+        assertThat(called).containsExactly("b", "a", "c");
     }
 
     @Test
@@ -253,7 +360,7 @@ class MemberPollerTest implements MemberPoller.Servers {
     void aRemovedMemberIsDisconnectedOnlyAfterItsCalls() {
         run("a", "b");
         connect("a");
-        timer.advance(POLL_MILLIS);
+        assertThat(askAny()).isCompleted();
         calls = address -> address.equals("b") ? null : DOWN;
         CompletableFuture<?> inFlight = askAny();
         run("a");

@@ -54,8 +54,11 @@ public final class CatalogCalls {
         final String what;
         final CompletableFuture<Void> result = new CompletableFuture<>();
         final Set<NodeId> needed = new TreeSet<>();
-        final CallTimeout timeout = new CallTimeout(catalog.host, requestTimeout);
+        final CallTimeout timeout = new CallTimeout(catalog, requestTimeout);
         long roundTrip;
+
+        /** The {@link Name#steps} that have restarted the timeout. */
+        long steps;
 
         /** The incarnation in which the intent is recorded; null until then. */
         Incarnation begun;
@@ -88,6 +91,12 @@ public final class CatalogCalls {
         /** Whether a deletion would finish. Otherwise it would only erase the replicas that are left. */
         boolean canStop(Name name) {
             return catalog.confirmations.canStop(catalog.responded(name), name.known.voters());
+        }
+
+        boolean canFinishWith(Set<NodeId> hosts, Name name) {
+            return hosts.containsAll(needed)
+                    && catalog.isQuorum(hosts)
+                    && catalog.confirmations.canStop(hosts, name.known.voters());
         }
 
         void poll(Name name) {
@@ -131,7 +140,7 @@ public final class CatalogCalls {
                             + " are down, not listed, of an earlier version, or run no group and lack eachGroup(…)";
             if (!catalog.isQuorum(catalog.responded(name))) {
                 why += "; " + catalog.whyNoQuorum(catalog.responded(name));
-            } else if (!canStop(name)) {
+            } else if (!catalog.confirmations.canStop(catalog.reachable(), name.known.voters())) {
                 why += "; the group lacks a majority. If hosts have lost their data for good, see `balsa host abandon`";
             }
             return begun == null
@@ -440,7 +449,7 @@ public final class CatalogCalls {
     }
 
     /**
-     * Adds a voter on a host. The timeout counts from the last progress. Succeeds also if the move has been made.
+     * Adds a voter on a host. Succeeds also if the move has been made.
      *
      * @param from the host whose voter it replaces, if any
      */
@@ -596,6 +605,7 @@ public final class CatalogCalls {
             name.hasCall = true;
             catalog.ask(name);
             call.roundTrip = catalog.roundTrips.begin();
+            call.steps = name.steps;
             calls.add(call);
             return call.result;
         }
@@ -604,11 +614,17 @@ public final class CatalogCalls {
     /** Call this after each {@link GroupCatalog#tick}. */
     public void tick() {
         synchronized (catalog) {
+            Set<NodeId> reachable = calls.isEmpty() ? Set.of() : catalog.reachable();
             for (Call call : List.copyOf(calls)) {
                 Name name = catalog.name(call.group);
-                call.timeout.catchUp(calls.size() - 1);
+                boolean hasHosts = call.canFinishWith(reachable, name);
+                call.timeout.catchUp(hasHosts);
                 try {
                     call.poll(name);
+                    if (hasHosts && call.steps != name.steps) {
+                        call.timeout.restart();
+                    }
+                    call.steps = name.steps;
                     if (!call.result.isDone() && call.timeout.tick()) {
                         call.timeOut(name);
                     }

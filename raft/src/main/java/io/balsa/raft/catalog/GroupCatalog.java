@@ -44,6 +44,7 @@ public final class GroupCatalog {
     final Confirmations confirmations = new Confirmations(this);
     final LeaderSteps leaderSteps = new LeaderSteps(this);
     final RoundTrips roundTrips = new RoundTrips(this);
+    final CatalogBacklog backlog = new CatalogBacklog(this);
     final boolean isAutomatic;
 
     /** Changed with the lock held. That is also held during a sync, so what is saved can be read without it. */
@@ -133,10 +134,20 @@ public final class GroupCatalog {
     }
 
     String whyNoQuorum(Set<NodeId> those) {
-        return isRejected()
-                ? HostsView.whyRejected(self)
-                : those + " are no quorum of the hosts " + roster().members()
-                        + "; start the others, or if their data is lost for good, see `balsa host abandon`";
+        if (isRejected()) {
+            return HostsView.whyRejected(self);
+        }
+        return those + " are no quorum of the hosts " + roster().members()
+                + (isQuorum(reachable())
+                        ? "; enough others are connected, but have not responded"
+                        : "; start the others, or if their data is lost for good, see `balsa host abandon`");
+    }
+
+    /** This host, and those of any version that are connected to it. */
+    Set<NodeId> reachable() {
+        Set<NodeId> reachable = new TreeSet<>(host.reachable());
+        reachable.add(self);
+        return reachable;
     }
 
     /** Whether a replica was on a lost disk. One that its host still reports is not, so data is never erased for its ID alone. */
@@ -311,6 +322,9 @@ public final class GroupCatalog {
         }
         CatalogMessage message = CatalogMessage.decode(bytes);
         if (!hosts.accepts(message.roster())) {
+            if (names.containsKey(message.group())) {
+                backlog.noteIgnored(from, message.group(), message.entry());
+            }
             return;
         }
         roundTrips.received(from, message);
@@ -319,7 +333,13 @@ public final class GroupCatalog {
         Name name = entry.equals(CatalogEntry.NONE)
                 ? names.getOrDefault(message.group(), new Name(message.group()))
                 : name(message.group());
-        name.heard.put(from, entry);
+        CatalogEntry before = name.heard.put(from, entry);
+        if (before != null && !before.equals(entry)) {
+            noteStep(from, name);
+        } else if (before == null && names.containsKey(name.group)) {
+            // This may be no step, since each new call asks for the entries again.
+            backlog.noteActive(from);
+        }
         name.known = yieldsTo(name, entry.incarnation()) ? entry.incarnation() : name.known.merge(entry.incarnation());
         if (!message.learners().isEmpty()) {
             name.lastIndex = message.lastIndex();
@@ -331,6 +351,11 @@ public final class GroupCatalog {
             send(from, name, false);
         }
         windowTo(from).received(name);
+    }
+
+    private void noteStep(NodeId on, Name name) {
+        name.steps++;
+        backlog.noteActive(on);
     }
 
     /** A host may start a name from its list before it hears that the name is taken. That replica never gets the consent to bootstrap. */
@@ -379,12 +404,14 @@ public final class GroupCatalog {
     /** Notes what the replicas have applied, and retries what has not succeeded. */
     @SuppressWarnings("ReferenceEquality")
     public synchronized void tick() {
+        backlog.ticked();
         boolean retries = ticks++ % TICKS_PER_RETRY == 0;
         Set<NodeId> peers = retries ? host.peers() : Set.of();
         boolean hasSamePeers = !retries || peers.equals(lastPeers);
         lastPeers = retries ? Set.copyOf(peers) : lastPeers;
         if (!hasSamePeers) {
             hosts.peersChanged(peers);
+            backlog.peersChanged(peers);
             windows.keySet().retainAll(peers);
         }
         if (retries) {
@@ -615,6 +642,7 @@ public final class GroupCatalog {
         CompletableFuture<?> unused = step.thenAccept(result -> {
                     synchronized (this) {
                         sequel.accept(result);
+                        noteStep(self, name);
                         work.complete(null);
                         advance(name);
                     }
@@ -630,6 +658,7 @@ public final class GroupCatalog {
         if (!entry.equals(name.saved)) {
             host.save(name.group, entry.encode());
             name.saved = entry;
+            noteStep(self, name);
             ask(name);
         }
     }

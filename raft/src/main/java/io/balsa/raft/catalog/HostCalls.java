@@ -72,7 +72,7 @@ public final class HostCalls {
         final NodeId host;
         final String what;
         final CompletableFuture<Void> result = new CompletableFuture<>();
-        final CallTimeout timeout = new CallTimeout(catalog.host, requestTimeout);
+        final CallTimeout timeout = new CallTimeout(catalog, requestTimeout);
         long roundTrip;
         boolean hasBegun;
 
@@ -83,6 +83,7 @@ public final class HostCalls {
         private int total;
         private int left = -1;
         private long reports;
+        private long steps;
 
         Call(String verb, NodeId host, Progress progress) {
             this.host = host;
@@ -94,6 +95,10 @@ public final class HostCalls {
         abstract boolean begin();
 
         abstract boolean hasSucceeded();
+
+        boolean canFinishWith(Set<NodeId> hosts) {
+            return catalog.isQuorum(hosts);
+        }
 
         Roster.Host entry() {
             return catalog.roster().host(host);
@@ -162,9 +167,11 @@ public final class HostCalls {
                             name.known.moves().stream().map(Move::joining).anyMatch(name.learners::containsKey))
                     .mapToLong(name -> name.reports)
                     .sum();
-            if (groups.size() != left || reportsNow != reports) {
+            long stepsNow = groups.stream().mapToLong(name -> name.steps).sum();
+            if (groups.size() != left || reportsNow != reports || stepsNow != steps) {
                 timeout.restart();
                 reports = reportsNow;
+                steps = stepsNow;
             }
             if (groups.size() != left) {
                 left = groups.size();
@@ -203,6 +210,13 @@ public final class HostCalls {
         Admission(NodeId host, Optional<String> address, Progress progress) {
             super(address.isPresent() ? "add" : "replace", host, progress);
             this.address = address;
+        }
+
+        @Override
+        boolean canFinishWith(Set<NodeId> hosts) {
+            return super.canFinishWith(hosts)
+                    && (hosts.contains(host)
+                            || catalog.host.rejectedDiskOf(host).isPresent());
         }
 
         @Override
@@ -269,6 +283,11 @@ public final class HostCalls {
             super(verb, host, progress);
             this.successor = successor;
             this.removes = removes;
+        }
+
+        @Override
+        boolean canFinishWith(Set<NodeId> hosts) {
+            return super.canFinishWith(hosts) && successor.map(hosts::contains).orElse(true);
         }
 
         @Override
@@ -468,7 +487,7 @@ public final class HostCalls {
                 if (call.obstacle.equals(NOT_SYNCED) && catalog.areTombstonesAdvancing()) {
                     call.timeout.restart();
                 }
-                call.timeout.catchUp(calls.size() - 1);
+                call.timeout.catchUp(call.canFinishWith(catalog.reachable()));
                 try {
                     if (!call.hasBegun && call.begin()) {
                         call.hasBegun = true;

@@ -42,6 +42,9 @@ final class Name {
     /** The same object as {@link #known} while no step is due and each peer agrees, or is left to its {@link TombstoneWindow}. Ticks skip such a name, so idle groups cost little. */
     Incarnation settled;
 
+    /** How many steps any host is known to have taken for the name. Each is progress for a call that waits for it. */
+    long steps;
+
     Configuration applied = Configuration.EMPTY;
     CompletableFuture<?> change = CompletableFuture.completedFuture(null);
     int changes;

@@ -111,14 +111,14 @@ class AgedCatalogTest {
     }
 
     @Test
-    void aBurstMayMissOneTickPerCall() {
+    void otherCallsThatAreStuckDoNotExtendATimeout() {
         cluster.partitioned.add(N1);
         List<CompletableFuture<Void>> calls =
                 IntStream.range(0, 50).mapToObj(i -> first.create("g" + i)).toList();
 
-        tickAfter(Duration.ofSeconds(14));
+        tickAfter(Duration.ofMillis(9_999));
         assertThat(calls).noneMatch(CompletableFuture::isDone);
-        tickAfter(Duration.ofSeconds(1));
+        tickAfter(Duration.ofMillis(101));
         assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
@@ -140,14 +140,14 @@ class AgedCatalogTest {
 
     @Test
     void aStallSkipsTheCheckOfMembersOnlyAfterHalfOfTheTimeout() {
-        CallTimeout timeout = new CallTimeout(first, Duration.ofSeconds(30));
+        CallTimeout timeout = new CallTimeout(first.catalog, Duration.ofSeconds(30));
 
         cluster.nanos += Duration.ofSeconds(8).toNanos();
-        timeout.catchUp(0);
+        timeout.catchUp(true);
         assertThat(MembersCheck.isOverdue(timeout)).isFalse();
 
         cluster.nanos += Duration.ofSeconds(8).toNanos();
-        timeout.catchUp(0);
+        timeout.catchUp(true);
         assertThat(MembersCheck.isOverdue(timeout)).isTrue();
     }
 }

@@ -8,12 +8,15 @@ import io.balsa.raft.port.MemberMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -37,6 +40,11 @@ final class CatalogCluster {
 
     private final SplittableRandom random;
     private final List<Runnable> inFlight = new ArrayList<>();
+
+    private boolean isTimed;
+    private long tasks;
+
+    private record Task(long dueNanos, long number, Runnable work) {}
 
     CatalogCluster(SplittableRandom random) {
         this.random = random;
@@ -67,6 +75,17 @@ final class CatalogCluster {
         }
     }
 
+    /**
+     * Runs the hosts as their driver does, in place of {@link #tick}: messages and ticks share one queue, and a sync
+     * blocks it. Messages keep their order, and groups stay where they are.
+     */
+    void runFor(Duration time) {
+        isTimed = true;
+        for (long end = nanos + time.toNanos(); nanos < end; nanos += 10_000_000) {
+            hosts.values().forEach(Host::work);
+        }
+    }
+
     int messagesInFlight() {
         return inFlight.size();
     }
@@ -85,7 +104,14 @@ final class CatalogCluster {
         CatalogCalls calls;
         HostCalls hostCalls;
         int replicaLookups;
+        Duration syncTime = Duration.ZERO;
+        boolean stopsHang;
 
+        private final Queue<Task> queue =
+                new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
+        private boolean isTickQueued;
+        private long busyUntilNanos;
+        private long polledNanos;
         private final String disk = HexFormat.of().toHexDigits(random.nextLong());
         private final Map<String, byte[]> entries = new TreeMap<>();
         private final Map<NodeId, String> disks = new HashMap<>();
@@ -119,8 +145,32 @@ final class CatalogCluster {
                 }
             }
             catalog.tick();
+            pollCalls();
+        }
+
+        private void pollCalls() {
             calls.tick();
             hostCalls.tick();
+            polledNanos = nanoTime();
+        }
+
+        private void work() {
+            while (busyUntilNanos <= nanos && !queue.isEmpty() && queue.peek().dueNanos() <= nanos) {
+                queue.remove().work().run();
+                if (nanoTime() - polledNanos > Duration.ofSeconds(1).toNanos()) {
+                    pollCalls();
+                }
+            }
+            if (!isTickQueued) {
+                isTickQueued = true;
+                long due =
+                        nanoTime() + Duration.ofMillis(GroupCatalog.TICK_MILLIS).toNanos();
+                queue.add(new Task(due, tasks++, () -> {
+                    isTickQueued = false;
+                    catalog.tick();
+                    pollCalls();
+                }));
+            }
         }
 
         private Stream<Host> reached() {
@@ -143,7 +193,7 @@ final class CatalogCluster {
 
         @Override
         public long nanoTime() {
-            return nanos;
+            return Math.max(nanos, busyUntilNanos);
         }
 
         @Override
@@ -189,16 +239,22 @@ final class CatalogCluster {
         public void send(NodeId to, byte[] message) {
             assertThat(message.length).isLessThanOrEqualTo(MemberMessages.MAX_BYTES);
             Host peer = hosts.get(to);
-            inFlight.add(() -> {
+            Runnable delivery = () -> {
                 if (equals(hosts.get(id)) && peer.equals(hosts.get(to)) && peers().contains(to)) {
                     peer.catalog.received(id, message);
                 }
-            });
+            };
+            if (isTimed) {
+                peer.queue.add(new Task(nanoTime(), tasks++, delivery));
+            } else {
+                inFlight.add(delivery);
+            }
         }
 
         @Override
         public void save(String group, byte[] entry) {
             entries.put(group, entry);
+            busyUntilNanos = nanoTime() + syncTime.toNanos();
         }
 
         @Override
@@ -214,12 +270,12 @@ final class CatalogCluster {
 
         @Override
         public CompletableFuture<?> start(String group) {
-            return stop(group);
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override
         public CompletableFuture<Configuration> stop(String group) {
-            return CompletableFuture.completedFuture(Configuration.EMPTY);
+            return stopsHang ? new CompletableFuture<>() : CompletableFuture.completedFuture(Configuration.EMPTY);
         }
 
         @Override

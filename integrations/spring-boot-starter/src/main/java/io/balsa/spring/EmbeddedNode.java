@@ -81,6 +81,9 @@ final class EmbeddedNode implements AutoCloseable {
         } catch (RuntimeException e) {
             embedded.close();
             throw embedded.explained(e);
+        } catch (Error e) {
+            embedded.close();
+            throw e;
         }
     }
 

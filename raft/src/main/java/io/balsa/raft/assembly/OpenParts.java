@@ -91,7 +91,13 @@ public final class OpenParts implements AutoCloseable {
     public void close() {
         synchronized (closing) {
             for (Part part = next(); part != null; part = next()) {
-                close(part);
+                try {
+                    close(part);
+                } catch (Error failure) {
+                    // The other parts include the lock of the data directory.
+                    close();
+                    throw failure;
+                }
             }
         }
     }

@@ -62,9 +62,9 @@ final class ChronicleSegmentWriter implements SegmentWriter {
     private final int allocationBytes;
     private final Syncer syncer;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
-    private final SingleChronicleQueue queue;
-    private final ExcerptAppender appender;
 
+    private SingleChronicleQueue queue;
+    private ExcerptAppender appender;
     private int segment;
     private Path file;
     private FileChannel channel;
@@ -84,59 +84,53 @@ final class ChronicleSegmentWriter implements SegmentWriter {
         this.allocationBytes = options.allocationBytes();
         this.syncer = syncer;
         this.segment = firstSegment;
-        queue = openQueue();
-        giveMetadata();
-        appender = createAppender();
         try {
+            openQueue();
             beginSegment(firstSegment);
-        } catch (StorageException e) {
-            closeAfter(e);
+        } catch (RuntimeException | Error e) {
+            discardAfter(e);
             throw e;
         }
     }
 
-    private SingleChronicleQueue openQueue() {
+    /**
+     * The application may have set Chronicle's defaults for its own queues. The builder reads four of them from system
+     * properties: the roll cycle and the epoch, which name the files; the block size, which limits a record; and the sync
+     * mode. The format, the padding and the index depend on none.
+     */
+    private void openQueue() {
         try {
-            return SingleChronicleQueueBuilder.binary(directory)
+            queue = SingleChronicleQueueBuilder.binary(directory)
                     .rollCycle(new SegmentCycle())
+                    .epoch(0)
                     .timeProvider(() -> segment * MILLIS_PER_SEGMENT)
                     .blockSize(BLOCK_BYTES)
                     .syncMode(SyncMode.NONE)
                     .build();
-        } catch (RuntimeException | InternalError | AssertionError e) {
-            throw DurableFiles.writeFailure("begin a log in", directory, e);
-        }
-    }
-
-    /** Chronicle has created this file by itself. */
-    private void giveMetadata() {
-        Path metadata = directory.resolve(SegmentFiles.CHRONICLE_TABLE);
-        try {
+            // Chronicle has created this file by itself.
+            Path metadata = directory.resolve(SegmentFiles.CHRONICLE_TABLE);
             if (Files.exists(metadata)) {
                 FileOwners.inherit(metadata);
             }
-        } catch (IOException e) {
-            queue.close();
-            throw DurableFiles.writeFailure("begin a log in", directory, e);
-        }
-    }
-
-    private ExcerptAppender createAppender() {
-        try {
-            ExcerptAppender created = queue.createAppender();
+            appender = queue.createAppender();
             // One thread at a time uses it, but not the one that opens it.
-            created.singleThreadedCheckDisabled(true);
-            return created;
-        } catch (RuntimeException | InternalError | AssertionError e) {
-            queue.close();
+            appender.singleThreadedCheckDisabled(true);
+        } catch (IOException | RuntimeException | InternalError | AssertionError e) {
             throw DurableFiles.writeFailure("begin a log in", directory, e);
         }
     }
 
-    private void closeAfter(StorageException failure) {
+    /** All unsealed segments are from this start, so none has a record. One with a wrong name would fail the next start. */
+    private void discardAfter(Throwable failure) {
         try {
-            close();
-        } catch (StorageException e) {
+            try {
+                close();
+            } finally {
+                for (Path unused : SegmentFiles.listActive(directory).values()) {
+                    Files.delete(unused);
+                }
+            }
+        } catch (IOException | StorageException | LinkageError e) {
             failure.addSuppressed(e);
         }
     }
@@ -183,6 +177,10 @@ final class ChronicleSegmentWriter implements SegmentWriter {
         }
         // Chronicle treats this as metadata, so no reader takes it for a record. It also does the slow first write now.
         write(ByteBuffer.wrap(SEGMENT_TITLE), true);
+        // With another epoch, the cycle can be right and the file wrong. A sync would then miss the records.
+        if (!file.toFile().equals(appender.currentFile())) {
+            throw new StorageException("Chronicle writes to " + appender.currentFile() + " instead of " + file);
+        }
         recordsFrom = position;
     }
 
@@ -241,9 +239,16 @@ final class ChronicleSegmentWriter implements SegmentWriter {
     @Override
     public void close() {
         try {
-            appender.close();
-            queue.close();
-            closeChannel();
+            try {
+                if (appender != null) {
+                    appender.close();
+                }
+                if (queue != null) {
+                    queue.close();
+                }
+            } finally {
+                closeChannel();
+            }
         } catch (IOException | RuntimeException e) {
             throw DurableFiles.writeFailure("close", file, e);
         }

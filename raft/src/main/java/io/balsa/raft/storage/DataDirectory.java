@@ -113,7 +113,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
             opened.checkNothingIsMissing();
             PrivateFiles.warnIfOpenToOthers(directory);
             return opened;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             opened.close();
             throw e;
         }
@@ -276,7 +276,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         try {
             keyRegister.logOpened(log);
             return new EncryptedLogStorage(log, encryption, options, keyRegister::review);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.close();
             throw e;
         }
@@ -312,7 +312,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         try {
             keyRegister.logIsElsewhere();
             return log;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.close();
             throw e;
         }
@@ -346,7 +346,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         try {
             identity.setSharedLog(new DirectoryIdentity.SharedLog(logs.storeId(), group));
             return log;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.close();
             throw e;
         }

@@ -81,6 +81,7 @@ final class LogRecovery {
 
     private Recovered recover() {
         try {
+            ShiftedSegments.repair(directory, known.salt(), syncer);
             segments = SegmentFiles.list(directory);
             int lastFile = segments.isEmpty() ? 0 : segments.lastKey();
             segments.headMap(known.base().segment(), false).clear();

@@ -51,8 +51,17 @@ final class SegmentFiles {
 
     /** The segments of a log by their numbers. */
     static NavigableMap<Integer, Path> list(Path directory) throws IOException {
+        return list(directory, "*{.cq4,.segment}");
+    }
+
+    /** The segments that Chronicle has written, and that are not sealed yet. */
+    static NavigableMap<Integer, Path> listActive(Path directory) throws IOException {
+        return list(directory, "*" + CHRONICLE_SUFFIX);
+    }
+
+    private static NavigableMap<Integer, Path> list(Path directory, String glob) throws IOException {
         NavigableMap<Integer, Path> segments = new TreeMap<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*{.cq4,.segment}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
             for (Path file : files) {
                 Path twin = segments.put(number(file), file);
                 if (twin != null) {

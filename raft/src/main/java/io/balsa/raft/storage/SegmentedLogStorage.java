@@ -115,7 +115,9 @@ abstract class SegmentedLogStorage implements LogStorage, HasSegments {
         if (!Files.isDirectory(directory)) {
             return false;
         }
-        if (!SegmentFiles.list(directory).isEmpty()) {
+        // The full list would reject shifted segments, which the recovery has yet to repair.
+        if (!SegmentFiles.listActive(directory).isEmpty()
+                || !SegmentFiles.list(directory).isEmpty()) {
             return true;
         }
         if (!Files.exists(markFile)) {
@@ -140,7 +142,7 @@ abstract class SegmentedLogStorage implements LogStorage, HasSegments {
             ensureSalt(mark);
             SegmentWriter writer = writers.begin(directory, recovered.lastSegment() + 1, options, syncer);
             return new Opened(directory, options, mark, recovered, writer);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             try {
                 mark.close();
             } catch (IOException alsoFailed) {

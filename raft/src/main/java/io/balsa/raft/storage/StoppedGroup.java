@@ -60,7 +60,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
             closers.push(snapshots::close);
             snapshot = snapshots.latest().map(SnapshotDescription::metadata);
             last = findLast();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             close();
             throw e;
         }

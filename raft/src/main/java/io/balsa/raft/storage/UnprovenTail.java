@@ -118,7 +118,7 @@ final class UnprovenTail implements AutoCloseable {
     }
 
     /** Returns 0 if the segment does not begin with an intact record. */
-    private static long firstRecord(Path file, int salt) {
+    static long firstRecord(Path file, int salt) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             SegmentScanner.Scanned first = new SegmentScanner(channel, salt).next();
             return first == null ? 0 : first.header().number();

@@ -42,6 +42,17 @@ class OpenPartsTest {
         assertThat(closed).containsExactly("node", "directory");
     }
 
+    @Test
+    void anErrorOfOnePartLeavesNoOtherOpen() {
+        parts.keep("directory", () -> closed.add("directory"));
+        parts.keep("log", () -> {
+            throw new NoSuchMethodError("close");
+        });
+
+        assertThatThrownBy(parts::close).isInstanceOf(NoSuchMethodError.class);
+        assertThat(closed).containsExactly("directory");
+    }
+
     /** If another thread closes everything during a start, nothing may stay open. */
     @Test
     void aPartIsClosedAtOnceIfItIsAddedAfterTheEnd() {

@@ -16,10 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -190,6 +194,44 @@ class ReadSharedTest extends GroupFixture {
         }
         release.complete(null);
         get(CompletableFuture.allOf(readers.toArray(CompletableFuture<?>[]::new)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATE", "HOSTED"})
+    @EnabledForJreRange(min = JRE.JAVA_21, disabledReason = "needs virtual threads")
+    void aVirtualThreadThatGetsNoCarrierStopsNoCommand(Kind kind) throws Exception {
+        ExecutorService virtual = (ExecutorService)
+                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        open.add(0, () -> release.complete(null));
+        RaftGroup<?> group = start(kind);
+        CountDownLatch gate = newGate();
+        group.readShared(Words.class::cast).gate = gate;
+        CompletableFuture<byte[]> running = group.propose(command("milk=1"));
+        awaitRejection(group, LOCAL, "timed out behind");
+        CompletableFuture<Thread> reader = new CompletableFuture<>();
+        CompletableFuture<Integer> read = CompletableFuture.supplyAsync(
+                () -> {
+                    reader.complete(Thread.currentThread());
+                    return group.readShared(LOCAL, ReadSharedTest::size);
+                },
+                virtual);
+        await(() -> get(reader).getState() == Thread.State.TIMED_WAITING);
+        CountDownLatch freeCarriers = new CountDownLatch(Runtime.getRuntime().availableProcessors());
+        for (long i = freeCarriers.getCount(); i > 0; i--) {
+            virtual.execute(() -> {
+                freeCarriers.countDown();
+                while (!release.isDone()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        freeCarriers.await();
+
+        gate.countDown();
+        get(running);
+        get(group.propose(command("sugar=1")));
+        release.complete(null);
+        assertThat(get(read)).isEqualTo(3);
     }
 
     @Test

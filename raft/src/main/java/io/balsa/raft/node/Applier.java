@@ -60,6 +60,9 @@ final class Applier implements Task {
     /** How often to check whether the snapshot writer has caught up. */
     private static final long WRITER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** How often to check whether the grace period of a shared reader is over. */
+    private static final long READER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     /** Applied entries count as memory in use until the driver hears of them. */
     private static final long MAX_UNREPORTED_BYTES = 64 << 10;
 
@@ -84,6 +87,9 @@ final class Applier implements Task {
 
     /** Reports the shared readers for which work waits; null if there are none. */
     private Activities.Call draining;
+
+    /** When {@link #draining} began. */
+    private long drainingNanos;
 
     private final AppliedState state;
     private final StateReads reads;
@@ -380,16 +386,17 @@ final class Applier implements Task {
         }
     }
 
-    /** Returns false if there is no work for which shared readers need to wait, or if the last of them will signal this task. */
+    /** Returns false if there is no work for which shared readers need to wait, or if this task must wait for them. */
     private boolean excludeReaders() {
         if (readers.wasEverEntered() && !readers.isDraining() && !hasWork()) {
             return false;
         }
-        if (readers.excludeOrDrain()) {
+        if (readers.excludeOrDrain(draining == null ? 0 : clock.nanoTime() - drainingNanos)) {
             endDraining();
             return true;
         }
         if (draining == null) {
+            drainingNanos = clock.nanoTime();
             draining = activities.begin(Part.READ, true, readers::threadName);
         }
         return false;
@@ -474,7 +481,10 @@ final class Applier implements Task {
 
     @Override
     public long idleNanos() {
-        if (readers.isDraining() || !gate.enterOrComeNext()) {
+        if (readers.isDraining()) {
+            return readers.isWaking() ? READER_POLL_NANOS : Long.MAX_VALUE;
+        }
+        if (!gate.enterOrComeNext()) {
             // The reader that has the state machine signals this task when it is done.
             return Long.MAX_VALUE;
         }
@@ -511,7 +521,7 @@ final class Applier implements Task {
             endDraining();
             // This thread may serve other groups, so it does not wait for shared readers. Admission answers the clients
             // anyway.
-            if (readers.excludeOrDrain()) {
+            if (readers.excludeOrDrain(Long.MAX_VALUE)) {
                 reads.abandonAll();
             }
         } finally {

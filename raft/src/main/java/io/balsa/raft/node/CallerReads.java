@@ -95,10 +95,10 @@ final class CallerReads {
         }
         rejectDeadlock(readers.isExcludedByCurrentThread());
         long deadlineNanos = SystemClock.INSTANCE.nanoTime() + Math.max(timeoutNanos, MIN_GATE_NANOS);
-        SharedReaders.Ticket ticket = readers.new Ticket();
+        ReaderTicket ticket = ReaderTicket.ofCurrentThread();
         try {
             readers.enqueue(ticket);
-            while (!ticket.isAdmitted()) {
+            while (!ticket.tryClaim(readers)) {
                 requireServing();
                 long remainingNanos = deadlineNanos - SystemClock.INSTANCE.nanoTime();
                 if (remainingNanos <= 0) {
@@ -107,12 +107,12 @@ final class CallerReads {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
-                LockSupport.parkNanos(this, remainingNanos);
+                ticket.await(readers, SystemClock.INSTANCE, remainingNanos);
             }
             requireServing();
             return query.get();
         } finally {
-            ticket.leave();
+            readers.leave(ticket);
         }
     }
 

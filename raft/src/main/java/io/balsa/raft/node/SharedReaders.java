@@ -4,13 +4,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * The shared side of the {@link StateMachineGate}: threads that read the state machine beside each other. The gate's holder excludes them before it
  * calls the state machine, and never blocks for that.
  *
- * <p>It is a phase-fair lock. Readers that arrive during an exclusion wait for its end, so they can't starve commands. They count as inside from that
- * moment, so commands can't starve them.
+ * <p>It is a phase-fair lock. Readers that arrive during an exclusion wait for its end, so they can't starve commands.
+ * The next exclusion gives them time to wake and enter ({@link ReaderTicket}), so commands can't starve them.
  *
  * <p>A reader registers and then reads the phase; the holder writes the phase and then looks for readers. So at least one sees the other.
  */
@@ -29,7 +30,7 @@ final class SharedReaders {
 
     private final int slotCount;
     private final Runnable onDrained;
-    private final Queue<Ticket> tickets = new ConcurrentLinkedQueue<>();
+    private final Queue<ReaderTicket> tickets = new ConcurrentLinkedQueue<>();
 
     /** Null before the first reader, since a host may have thousands of groups. */
     private volatile Slots slots;
@@ -54,21 +55,6 @@ final class SharedReaders {
     SharedReaders(int slotCount, Runnable onDrained) {
         this.slotCount = slotCount;
         this.onDrained = onDrained;
-    }
-
-    /** A reader that got no slot. Its thread is unparked when it is admitted, and must {@link #leave} in any case. */
-    final class Ticket {
-        private final Thread thread = Thread.currentThread();
-        private volatile long blockedPhase = -1;
-
-        boolean isAdmitted() {
-            return blockedPhase != phase;
-        }
-
-        void leave() {
-            tickets.remove(this);
-            signalIfDrained();
-        }
     }
 
     /** Returns the slot to {@link #leave}, or {@link #NO_SLOT} if the reader must {@link #enqueue}. */
@@ -97,14 +83,19 @@ final class SharedReaders {
         signalIfDrained();
     }
 
-    /** Follows a failed {@link #tryEnter}. */
-    void enqueue(Ticket ticket) {
+    /** Follows a failed {@link #tryEnter}. The reader then claims its ticket, and must leave in any case. */
+    void enqueue(ReaderTicket ticket) {
         tickets.add(ticket);
         long current = phase;
         if (excludes(current)) {
-            ticket.blockedPhase = current;
+            ticket.block(current);
             signalIfDrained();
         }
+    }
+
+    void leave(ReaderTicket ticket) {
+        tickets.remove(ticket);
+        signalIfDrained();
     }
 
     /** For the gate's holder: excludes readers if none is inside, and the applier is not next. */
@@ -113,7 +104,7 @@ final class SharedReaders {
             return false;
         }
         stopNewReaders();
-        if (!isEmpty()) {
+        if (!tryShutOut(0)) {
             admit();
             return false;
         }
@@ -121,11 +112,16 @@ final class SharedReaders {
         return true;
     }
 
-    /** For the applier, in the gate: stops new readers. Returns false if some are inside; it must then call again after the signal. */
-    boolean excludeOrDrain() {
+    /**
+     * For the applier, in the gate: stops new readers. Returns false if it must wait for some. It then calls again
+     * after the signal, or soon if a reader {@link #isWaking}.
+     *
+     * @param waitedNanos the time since the first of these calls
+     */
+    boolean excludeOrDrain(long waitedNanos) {
         isDraining = true;
         stopNewReaders();
-        if (!isEmpty()) {
+        if (!tryShutOut(waitedNanos)) {
             return false;
         }
         isDraining = false;
@@ -136,6 +132,21 @@ final class SharedReaders {
     private void stopNewReaders() {
         long current = phase;
         phase = current | 1;
+    }
+
+    /** Passes over the tickets whose time is up. That comes last, so that they can enter while others are awaited. */
+    private boolean tryShutOut(long waitedNanos) {
+        // A reader that wins the race for its ticket may have left already, without a signal. So this checks again.
+        while (!isHeldUp(waitedNanos)) {
+            if (find(ticket -> !ticket.tryPassOver(phase)) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isHeldUp(long waitedNanos) {
+        return occupiedSlot() != NO_SLOT || find(ticket -> ticket.holdsUp(phase, waitedNanos)) != null;
     }
 
     /** Ends an exclusion. */
@@ -164,8 +175,18 @@ final class SharedReaders {
         return slots != null;
     }
 
+    long phase() {
+        return phase;
+    }
+
+    /** Whether no reader is inside. */
     boolean isEmpty() {
-        return occupiedSlot() == NO_SLOT && admittedTicket() == null;
+        return !isHeldUp(Long.MAX_VALUE);
+    }
+
+    /** Whether a reader is admitted, but its thread has not run yet. Nothing signals the end of its grace period. */
+    boolean isWaking() {
+        return find(ticket -> ticket.isWaking(phase)) != null;
     }
 
     boolean isExcludedByCurrentThread() {
@@ -180,13 +201,13 @@ final class SharedReaders {
                 return true;
             }
         }
-        return !tickets.isEmpty() && tickets.stream().anyMatch(ticket -> ticket.thread == thread);
+        return find(ticket -> ticket.thread == thread) != null;
     }
 
     /** The name of a thread that is inside. */
     String threadName() {
         int slot = occupiedSlot();
-        Ticket ticket = admittedTicket();
+        ReaderTicket ticket = find(ReaderTicket::isClaimed);
         String name = slot != NO_SLOT ? slots.names[slot] : ticket == null ? null : ticket.thread.getName();
         return name == null || name.isEmpty() ? "that calls readShared" : name;
     }
@@ -201,10 +222,10 @@ final class SharedReaders {
         return NO_SLOT;
     }
 
-    private Ticket admittedTicket() {
+    private ReaderTicket find(Predicate<ReaderTicket> condition) {
         if (!tickets.isEmpty()) {
-            for (Ticket ticket : tickets) {
-                if (ticket.isAdmitted()) {
+            for (ReaderTicket ticket : tickets) {
+                if (condition.test(ticket)) {
                     return ticket;
                 }
             }
@@ -213,7 +234,7 @@ final class SharedReaders {
     }
 
     private void signalIfDrained() {
-        if (isDraining && isEmpty()) {
+        if (isDraining && !isHeldUp(0)) {
             onDrained.run();
         }
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,97 @@ class ApplierTest {
         applier.doWork();
         assertThat(applier.lastApplied()).isEqualTo(1);
         assertThat(applier.mayWait()).isTrue();
+    }
+
+    /** A ticket that is admitted, and whose thread has not woken yet. */
+    private ReaderTicket wakingReader() {
+        SharedReaders readers = applier.readers();
+        ReaderTicket ticket = new ReaderTicket(ReaderTicket.MIN_GRACE_NANOS);
+        assertThat(readers.tryExclude()).isTrue();
+        assertThat(readers.tryEnter()).isEqualTo(SharedReaders.NO_SLOT);
+        readers.enqueue(ticket);
+        readers.admit();
+        return ticket;
+    }
+
+    @Test
+    void aReaderThatDoesNotWakeDelaysOneCommandAndIsNotBlamed() {
+        ReaderTicket ticket = wakingReader();
+        apply(add(1, "a"));
+        assertThat(applier.lastApplied()).as("the reader goes first").isZero();
+        assertThat(applier.idleNanos()).isLessThanOrEqualTo(ReaderTicket.MIN_GRACE_NANOS);
+
+        nowNanos += ReaderTicket.MIN_GRACE_NANOS;
+        applier.doWork();
+        apply(add(2, "b"));
+        assertThat(applier.lastApplied()).isEqualTo(2);
+        assertThat(applier.tryServe(read("list", 0))).isTrue();
+        assertThat(applier.activities().pass(1)).as("a call in progress").isFalse();
+        assertThat(applier.readers().isEmpty()).as("closing need not wait").isTrue();
+        assertThat(ticket.tryClaim(applier.readers())).isTrue();
+    }
+
+    @Test
+    void aReaderThatHasEnteredIsNeverPassedOverAndTakesTheBlame() {
+        CompletableFuture.runAsync(this::wakingReader, task -> new Thread(task, "only-waits").start())
+                .join();
+        ReaderTicket ticket = new ReaderTicket(ReaderTicket.MIN_GRACE_NANOS);
+        applier.readers().enqueue(ticket);
+        assertThat(ticket.tryClaim(applier.readers())).isTrue();
+        apply(add(1, "a"));
+        nowNanos += TimeUnit.HOURS.toNanos(1);
+        applier.doWork();
+        assertThat(applier.lastApplied()).isZero();
+        assertThat(applier.readers().threadName())
+                .isEqualTo(Thread.currentThread().getName());
+
+        applier.readers().leave(ticket);
+        applier.doWork();
+        assertThat(applier.lastApplied()).isEqualTo(1);
+    }
+
+    /** Whenever the reader's thread wakes, a command is running, unless the applier has waited for it. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 50, 249})
+    void commandsThatNeverPauseDoNotStarveAReaderThatIsSlowToWake(int wakeMillis) {
+        SharedReaders readers = applier.readers();
+        ReaderTicket ticket = wakingReader();
+        int misses = 0;
+        while (misses < 5 && readers.excludeOrDrain(TimeUnit.MILLISECONDS.toNanos(wakeMillis))) {
+            assertThat(ticket.tryClaim(readers)).isFalse();
+            readers.admit();
+            misses++;
+        }
+        assertThat(misses).isLessThan(5);
+        assertThat(ticket.tryClaim(readers)).isTrue();
+    }
+
+    @Test
+    void aReaderThatWasLateTwiceKeepsItsCarrierForALimitedTime() {
+        SharedReaders readers = applier.readers();
+        ReaderTicket ticket = wakingReader();
+        List<Long> spunMillis = new ArrayList<>();
+        for (int misses = 0; misses < 5; misses++) {
+            assertThat(readers.excludeOrDrain(Long.MAX_VALUE)).isTrue();
+            assertThat(ticket.tryClaim(readers)).isFalse();
+            AtomicLong millis = new AtomicLong(-1);
+            // The last admission has left a permit, so parking returns at once.
+            ticket.await(readers, () -> TimeUnit.MILLISECONDS.toNanos(millis.incrementAndGet()), 1_000_000_000);
+            spunMillis.add(Math.max(0, millis.get()));
+            readers.admit();
+        }
+        assertThat(spunMillis).containsExactly(0L, 32L, 128L, 250L, 250L);
+    }
+
+    @Test
+    void noReaderThatOnlyWaitsHoldsUpCommandsBeyondTheLongestGracePeriod() {
+        SharedReaders readers = applier.readers();
+        ReaderTicket ticket = wakingReader();
+        for (int misses = 0; misses < 20; misses++) {
+            assertThat(readers.excludeOrDrain(ReaderTicket.MAX_GRACE_NANOS)).isTrue();
+            assertThat(ticket.tryClaim(readers)).isFalse();
+            readers.admit();
+        }
     }
 
     @ParameterizedTest

@@ -38,18 +38,26 @@ class StateMachineGateTest {
     @Test
     void aSharedReaderThatHasWaitedPrecedesTheNextCommand() {
         SharedReaders readers = new SharedReaders(() -> {});
-        assertThat(readers.excludeOrDrain()).isTrue();
+        assertThat(readers.excludeOrDrain(0)).isTrue();
         assertThat(readers.tryEnter()).isEqualTo(SharedReaders.NO_SLOT);
-        SharedReaders.Ticket ticket = readers.new Ticket();
+        ReaderTicket ticket = ReaderTicket.ofCurrentThread();
         readers.enqueue(ticket);
-        assertThat(ticket.isAdmitted()).isFalse();
+        assertThat(ticket.tryClaim(readers)).isFalse();
         readers.admit();
 
-        assertThat(readers.excludeOrDrain()).isFalse();
-        assertThat(ticket.isAdmitted()).isTrue();
-        ticket.leave();
+        assertThat(readers.excludeOrDrain(0)).isFalse();
+        assertThat(ticket.tryClaim(readers)).isTrue();
+        readers.leave(ticket);
         assertThat(readers.tryExclude()).as("the applier is next").isFalse();
-        assertThat(readers.excludeOrDrain()).isTrue();
+        assertThat(readers.excludeOrDrain(0)).isTrue();
+    }
+
+    @Test
+    void aReaderThatArrivedInAnEarlierPhaseDoesNotUndoItsPassingOver() {
+        ReaderTicket ticket = ReaderTicket.ofCurrentThread();
+        assertThat(ticket.tryPassOver(3)).isTrue();
+        ticket.block(1);
+        assertThat(ticket.isWaking(3)).isFalse();
     }
 
     /** Two readers never stop. The applier gets all of its turns nevertheless, and never two threads are inside. */

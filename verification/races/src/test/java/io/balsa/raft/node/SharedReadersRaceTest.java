@@ -20,16 +20,16 @@ class SharedReadersRaceTest extends RaceTest {
                 readers.leave(slot);
                 return;
             }
-            SharedReaders.Ticket ticket = readers.new Ticket();
+            ReaderTicket ticket = new ReaderTicket(1);
             readers.enqueue(ticket);
-            if (ticket.isAdmitted()) {
+            if (ticket.tryClaim(readers)) {
                 query.run();
             }
-            ticket.leave();
+            readers.leave(ticket);
         };
         threads.execute(reader);
         threads.execute(() -> {
-            if (readers.excludeOrDrain()) {
+            if (readers.excludeOrDrain(0)) {
                 halves.incrementAndGet();
                 halves.incrementAndGet();
                 readers.admit();
@@ -39,6 +39,6 @@ class SharedReadersRaceTest extends RaceTest {
         threads.join();
 
         check(halves.get() == 2 || isSignalled.get(), "An applier that found readers is signalled.");
-        check(readers.excludeOrDrain(), "No reader is left in the end.");
+        check(readers.excludeOrDrain(0), "No reader is left in the end.");
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.raft.logging.Log;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Reads the first small snapshot after a start into a new object, before the commands that it covers are deleted from the log.
@@ -16,6 +17,12 @@ final class TrialRestore {
 
     /** Up to this size, a snapshot may be no more than the headers of an empty state. */
     private static final int MAX_EMPTY_BYTES = 64;
+
+    /** How far a timestamp can change the size of a snapshot. Compression adds up to a hundredth of that size. */
+    private static final int MAX_STAMP_BYTES = 16;
+
+    /** After one of these pauses, a timestamp has changed again, whether it counts nanoseconds or seconds. */
+    private static final List<Long> TICK_MILLIS = List.of(0L, 2L, 20L, 1_000L);
 
     private final ReplicatedStateMachine<?> machine;
     private volatile boolean isDue = true;
@@ -55,10 +62,11 @@ final class TrialRestore {
     /** @throws IOException if the snapshot must not replace the log */
     void run(HeldBytes current) throws IOException {
         try {
+            byte[] bytes = current.open().readAllBytes();
             ReplicatedState other = machine.anotherState();
-            if (!alreadyHolds(other, current)) {
+            if (!alreadyHolds(other, bytes)) {
                 machine.readInto(other, current.open());
-                warnIfChanged(current);
+                warnIfChanged(bytes);
                 // Before the first entry, a cut only shows the kind of the state.
                 isDue = machine.index() == 0;
             } else if (!hasWarned) {
@@ -76,13 +84,13 @@ final class TrialRestore {
     }
 
     /** A {@code readState} that appends would double a shared collection. If both are merely in their initial state, the next snapshot is tried. */
-    private boolean alreadyHolds(ReplicatedState other, HeldBytes current) {
-        return machine.index() > 0 && current.size() > MAX_EMPTY_BYTES && writes(other, current);
+    private boolean alreadyHolds(ReplicatedState other, byte[] current) {
+        return machine.index() > 0 && current.length > MAX_EMPTY_BYTES && Arrays.equals(bytesOf(other), current);
     }
 
-    /** A store that is tiny or only partly shared is not detected before the trial. This is no proof, since {@code writeState} need not repeat its bytes. */
-    private void warnIfChanged(HeldBytes before) {
-        if (machine.index() > 0 && !writes(machine.state(), before)) {
+    /** A store that is tiny or only partly shared is not detected before the trial. */
+    private void warnIfChanged(byte[] before) {
+        if (machine.index() > 0 && hasChanged(before)) {
             LOG.warn(
                     "the live {} writes other bytes after a trial of readState on a new object, at index {}. If they share a store, its data is"
                             + " wrong now: let the supplier of the state create a new store at each call, and check the data",
@@ -91,15 +99,37 @@ final class TrialRestore {
         }
     }
 
-    private boolean writes(ReplicatedState state, HeldBytes current) {
+    /** A correct state may write a timestamp. So other bytes of about the same size count only if they then repeat. */
+    private boolean hasChanged(byte[] before) {
+        byte[] after = bytesOf(machine.state());
+        return !Arrays.equals(before, after)
+                && (Math.abs(after.length - before.length) > MAX_STAMP_BYTES + before.length / 100 || repeats(after));
+    }
+
+    /** Only a shared store, or a trial during which a timestamp in seconds has changed, gets to the longest pause. */
+    private boolean repeats(byte[] bytes) {
+        try {
+            for (long millis : TICK_MILLIS) {
+                Thread.sleep(millis);
+                if (!Arrays.equals(bytesOf(machine.state()), bytes)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Empty if the state is not small, or can't be written. */
+    private byte[] bytesOf(ReplicatedState state) {
         SpillingOutput written = SpillingOutput.onlySmall();
         try {
             machine.write(state, new DataOutputStream(written));
-            HeldBytes bytes = written.small().orElseGet(HeldBytes::new);
-            return bytes.size() == current.size()
-                    && Arrays.equals(bytes.open().readAllBytes(), current.open().readAllBytes());
+            return written.small().orElseGet(HeldBytes::new).open().readAllBytes();
         } catch (IOException needsACommandFirst) {
-            return false;
+            return new byte[0];
         }
     }
 }

@@ -1,0 +1,110 @@
+package io.balsa.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.port.StateMachine;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+
+/** Which states are warned that a trial has changed their data. */
+class TrialRestoreTest {
+    /** What a state writes beside its data. */
+    enum Stamp {
+        NONE,
+        NANOS,
+        MILLIS,
+        SECONDS,
+        TEXT,
+        RANDOM;
+
+        String now() {
+            return switch (this) {
+                case NONE -> "";
+                case NANOS -> Long.toString(System.nanoTime());
+                case MILLIS -> Long.toString(System.currentTimeMillis());
+                case SECONDS -> Long.toString(Instant.now().getEpochSecond());
+                case TEXT -> Instant.now().toString();
+                case RANDOM -> UUID.randomUUID().toString();
+            };
+        }
+    }
+
+    /** Its {@code readState} adds to the store, and lasts until the stamp has changed. */
+    private record Sum(AtomicInteger store, Stamp stamp, int bytesPerUnit) implements ReplicatedState {
+        @Override
+        public byte[] apply(byte[] command) {
+            store.incrementAndGet();
+            return null;
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeUTF(stamp.now());
+            output.writeInt(store.get());
+            output.write(new byte[store.get() * bytesPerUnit]);
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            String written = input.readUTF();
+            int units = input.readInt();
+            input.readFully(new byte[units * bytesPerUnit]);
+            store.addAndGet(units);
+            while (stamp != Stamp.NONE && stamp.now().equals(written)) {
+                Thread.onSpinWait();
+            }
+        }
+    }
+
+    private static boolean isWarned(Supplier<Sum> state) throws IOException {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(TrialRestore.class);
+        lines.start();
+        logger.addAppender(lines);
+        ReplicatedStateMachine<Sum> machine = new ReplicatedStateMachine<>(state);
+        machine.apply(new LogEntry(1, 1, EntryType.COMMAND, 0, new byte[1]));
+        try (StateMachine.Snapshot snapshot = machine.cutSnapshot()) {
+            snapshot.writeTo(OutputStream.nullOutputStream());
+        } finally {
+            logger.detachAppender(lines);
+        }
+        return lines.list.toString().contains("Sum writes other bytes");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SECONDS", mode = EnumSource.Mode.EXCLUDE)
+    void aCorrectStateIsNotWarned(Stamp stamp) throws IOException {
+        assertThat(isWarned(() -> new Sum(new AtomicInteger(), stamp, 100))).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void aCorrectStateIsNotWarnedIfASecondEndsDuringItsTrial() throws IOException {
+        aCorrectStateIsNotWarned(Stamp.SECONDS);
+    }
+
+    /** The size stays, grows beside a timestamp, or exceeds that of a small snapshot. */
+    @ParameterizedTest
+    @CsvSource({"NONE, 0", "MILLIS, 100", "RANDOM, 100", "NANOS, 3000000"})
+    void aSharedStoreIsWarned(Stamp stamp, int bytesPerUnit) throws IOException {
+        AtomicInteger shared = new AtomicInteger();
+        assertThat(isWarned(() -> new Sum(shared, stamp, bytesPerUnit))).isTrue();
+    }
+}

@@ -44,7 +44,7 @@ public interface ReplicatedState {
      * 64 KiB. For a library that needs a stream, create a {@link java.io.ByteArrayOutputStream}, close the library's
      * stream, then write the length and the bytes.
      *
-     * <p>No command is applied while this method runs. Output beyond 4 MiB may stream to the disk, and wait for it. To avoid that pause, use a
+     * <p>No command is applied while this method runs. Output beyond 4 MiB may stream into a file, which is synced afterwards. To avoid that pause, use a
      * {@link CopyOnWriteState}, or a {@link io.balsa.raft.port.DiskState}.
      *
      * <p>If this method throws, the node continues with a warning in its health. It keeps the whole log, and tries again

@@ -3,7 +3,7 @@ package io.balsa.raft;
 import java.lang.management.ManagementFactory;
 
 /**
- * Estimates whether the heap can hold more of a snapshot. Streaming it instead makes commands wait for encryption and fsync, on all members at about
+ * Estimates whether the heap can hold more of a snapshot. Streaming it instead makes commands wait for encryption and writes, on all members at about
  * the same index, and a long pause costs a member its readiness.
  */
 final class SpareHeap {

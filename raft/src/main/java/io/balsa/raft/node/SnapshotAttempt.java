@@ -39,6 +39,13 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
 
     @Override
     public OutputStream output() {
+        OutputStream opened = open();
+        writing.deferSyncs();
+        return opened;
+    }
+
+    /** The stream for the writer, for which no command waits. */
+    OutputStream open() {
         if (writing == null) {
             writing = storage.write(metadata);
             output = new FilterOutputStream(writing.output()) {

@@ -207,7 +207,7 @@ final class SnapshotWriter implements Task {
         SnapshotMetadata metadata = attempt.metadata;
         try {
             try (attempt) {
-                state.writeTo(attempt.output());
+                state.writeTo(attempt.open());
                 attempt.publish();
             }
         } catch (IOException | UncheckedIOException | StorageException failure) {

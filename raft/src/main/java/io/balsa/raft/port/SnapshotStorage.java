@@ -105,6 +105,9 @@ public interface SnapshotStorage extends AutoCloseable {
         /** Receives the state; buffered. */
         OutputStream output();
 
+        /** Says that commands wait for the {@link #output}, so it should leave all syncs to {@link #publish}. */
+        default void deferSyncs() {}
+
         /**
          * Makes the written state durable, and then makes it the latest snapshot in one step.
          *

@@ -42,6 +42,11 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
     }
 
     @Override
+    public void deferSyncs() {
+        output.deferSyncs();
+    }
+
+    @Override
     public SnapshotDescription publish() throws IOException {
         SnapshotDescription description = encoder.finish();
         output.sync();

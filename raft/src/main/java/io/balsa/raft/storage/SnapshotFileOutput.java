@@ -25,6 +25,7 @@ final class SnapshotFileOutput extends OutputStream {
 
     private long position;
     private long syncedTo;
+    private boolean defersSyncs;
     private StorageException failure;
 
     /**
@@ -58,6 +59,11 @@ final class SnapshotFileOutput extends OutputStream {
         return position;
     }
 
+    /** From now on, only {@link #sync} syncs. */
+    void deferSyncs() {
+        defersSyncs = true;
+    }
+
     @Override
     public void write(int value) {
         write(new byte[] {(byte) value}, 0, 1);
@@ -73,7 +79,7 @@ final class SnapshotFileOutput extends OutputStream {
                 encrypted.write(bytes, offset, length);
             }
             position += length;
-            if (position - syncedTo >= SYNC_BYTES) {
+            if (!defersSyncs && position - syncedTo >= SYNC_BYTES) {
                 sync();
             }
         } catch (IOException e) {

@@ -8,7 +8,9 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.SnapshotTarget;
 import io.balsa.raft.threads.Signal;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +76,18 @@ class ApplierSnapshotTest {
     private void cutAndWrite() {
         applier.doWork();
         assertThat(writer.doWork()).isEqualTo(1);
+    }
+
+    @Test
+    void onlyOutputDuringTheCutDefersItsSyncs() throws IOException {
+        applyUntilASnapshotIsDue(1);
+        cutAndWrite();
+        assertThat(snapshots.withDeferredSyncs()).isZero();
+
+        SnapshotTarget duringTheCut =
+                writer.newAttempt(snapshots.latest().orElseThrow().metadata(), Runnable::run);
+        duringTheCut.output().write(1);
+        assertThat(snapshots.withDeferredSyncs()).isOne();
     }
 
     @Test

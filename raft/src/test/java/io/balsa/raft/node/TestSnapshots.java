@@ -23,6 +23,7 @@ final class TestSnapshots implements SnapshotStorage {
 
     private final ConcurrentSkipListMap<Long, Stored> snapshots = new ConcurrentSkipListMap<>();
     private final AtomicInteger published = new AtomicInteger();
+    private final AtomicInteger withDeferredSyncs = new AtomicInteger();
     private final AtomicInteger partsStored = new AtomicInteger();
     private volatile long costlyLogBytes = Long.MAX_VALUE;
     private volatile boolean full;
@@ -102,6 +103,10 @@ final class TestSnapshots implements SnapshotStorage {
         return published.get();
     }
 
+    int withDeferredSyncs() {
+        return withDeferredSyncs.get();
+    }
+
     int partsStored() {
         return partsStored.get();
     }
@@ -138,6 +143,11 @@ final class TestSnapshots implements SnapshotStorage {
             @Override
             public OutputStream output() {
                 return output;
+            }
+
+            @Override
+            public void deferSyncs() {
+                withDeferredSyncs.incrementAndGet();
             }
 
             @Override

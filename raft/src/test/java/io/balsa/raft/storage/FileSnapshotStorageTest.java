@@ -8,7 +8,9 @@ import io.balsa.raft.port.SnapshotStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +39,24 @@ class FileSnapshotStorageTest extends SnapshotStorageContract {
     protected SnapshotStorage reopen(SnapshotStorage opened) {
         opened.close();
         return open(directories.get(opened));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeSnapshotIsSyncedAsItGrowsUnlessCommandsWaitForIt(boolean commandsWait) throws IOException {
+        List<Long> syncedSizes = new ArrayList<>();
+        try (SnapshotStorage storage = FileSnapshotStorage.open(
+                        temporary.resolve("large"), (channel, file) -> syncedSizes.add(channel.size()));
+                SnapshotStorage.Writing writing = storage.write(metadata(20))) {
+            if (commandsWait) {
+                writing.deferSyncs();
+            }
+            writing.output().write(new byte[9 << 20]);
+            assertThat(syncedSizes).hasSize(commandsWait ? 0 : 1);
+
+            long size = writing.publish().sizeBytes();
+            assertThat(syncedSizes).endsWith(size);
+        }
     }
 
     /** Earlier versions named snapshots with the digits of the machine's language. */

@@ -6,6 +6,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.client.engine.RunningQuery;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
@@ -72,6 +73,7 @@ final class GroupQueries<M> implements RaftService {
             return request instanceof ClientRequest.Read
                             || request instanceof ClientRequest.Status
                             || HealthReport.isRequest(request)
+                            || NextLeader.isRequest(request)
                     ? GroupQueries.this.submit(request)
                     : CompletableFuture.completedFuture(
                             new ClientResponse.Denied(

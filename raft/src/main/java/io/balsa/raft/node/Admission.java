@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.health.CommandTimeout;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -25,6 +26,9 @@ final class Admission {
     /** A request holds no data while it waits. {@link SnapshotParts} limits the size of the responses. */
     private static final int MAX_PENDING_PARTS = 256;
 
+    /** A request for the next leader holds only a node's ID. */
+    private static final long MAX_NEXT_LEADER_BYTES = 1 << 20;
+
     private static final int RUNS_PER_BACKLOG = 4;
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_READ_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -39,6 +43,7 @@ final class Admission {
     private final RequestTable reads;
     private final RequestTable administration;
     private final RequestTable snapshotParts;
+    private final RequestTable nextLeader;
     private final LongAdder directReads = new LongAdder();
 
     /**
@@ -70,6 +75,8 @@ final class Admission {
                 new RequestTable(new Budget("requests of administrators", MAX_PENDING_ADMINISTRATION, Long.MAX_VALUE));
         snapshotParts =
                 new RequestTable(new Budget("requests for parts of a backup", MAX_PENDING_PARTS, Long.MAX_VALUE));
+        nextLeader = new RequestTable(
+                new Budget("requests for the next leader", options.maxPendingReads(), MAX_NEXT_LEADER_BYTES));
     }
 
     /** Takes a request, unless it is too large or there are too many. */
@@ -84,8 +91,10 @@ final class Admission {
                             new ClientResponse.Invalid("this node takes no snapshots, so it has no backup to send")));
         }
         if (request instanceof ClientRequest.ForPart other) {
-            return CompletableFuture.completedFuture(
-                    new ClientResponse.Invalid("this node has no part '" + other.part() + "'"));
+            return NextLeader.isRequest(other)
+                    ? nextLeader.admit(new NextLeaderRequests.Waiter(other, nextLeader), leader)
+                    : CompletableFuture.completedFuture(
+                            new ClientResponse.Invalid("this node has no part '" + other.part() + "'"));
         }
         return request instanceof ClientRequest.Forward
                 ? CompletableFuture.completedFuture(new ClientResponse.Invalid("only a client port forwards requests"))
@@ -125,6 +134,7 @@ final class Admission {
         snapshotParts.close(reason);
         reads.close(reason);
         proposals.close(reason);
+        nextLeader.close(reason);
     }
 
     /** Takes commands in runs. Those that are traced, too large or too many are taken or rejected separately. */

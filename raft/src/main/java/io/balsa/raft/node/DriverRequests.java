@@ -4,6 +4,7 @@ import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -27,8 +28,6 @@ final class DriverRequests {
 
     private static final ClientResponse TOO_MUCH_UNCOMMITTED =
             new ClientResponse.Busy("too many bytes wait for a majority of the servers (maxUncommittedBytes)");
-    private static final ClientResponse LEADERSHIP_MOVES =
-            new ClientResponse.Busy("the leader hands its leadership to another server");
     private static final ClientResponse TOO_MANY_READS =
             new ClientResponse.Busy("too many reads wait for the leader's confirmation (maxPendingReads)");
 
@@ -56,6 +55,7 @@ final class DriverRequests {
     private final ProposalQueue waiting;
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
+    private final NextLeaderRequests nextLeader;
 
     /**
      * @param tick tells the core the time
@@ -79,6 +79,7 @@ final class DriverRequests {
         this.waiting = new ProposalQueue(applier.cost());
         this.proposals = new ProposalBatcher(core, parts.appendedProposals(), delay, lastRequestId, tick);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
+        this.nextLeader = new NextLeaderRequests(parts.self(), notLeader);
     }
 
     void offer(Request request) {
@@ -113,6 +114,10 @@ final class DriverRequests {
                         }
                     });
                 }
+                continue;
+            }
+            if (request instanceof NextLeaderRequests.Waiter waiter) {
+                nextLeader.add(waiter, now);
                 continue;
             }
             Held administration = new Held((AdminRequest) request, applier.lastApplied(), now);
@@ -186,6 +191,9 @@ final class DriverRequests {
         proposals.settle(ready.proposals(), (refused, requestId) -> handedOver.put(requestId, refused));
         ready.refusals().forEach(this::refuse);
         ready.outcomes().forEach(this::answer);
+        if (ready.roleChange().isPresent()) {
+            nextLeader.roleChanged();
+        }
     }
 
     /** Call it after the applier has the committed entries of this {@link Ready}. */
@@ -195,6 +203,7 @@ final class DriverRequests {
 
     void endOverdueReads(long nowNanos) {
         reads.endOverdue(nowNanos);
+        nextLeader.endOverdue(nowNanos);
     }
 
     /** Whether a request waits for the core. */
@@ -224,7 +233,8 @@ final class DriverRequests {
         if (request == null) {
             reads.refused(refusal.requestId(), () -> meaningOf(refusal, TOO_MANY_READS));
         } else {
-            request.answer(meaningOf(refusal, core.hasTooMuchUncommitted() ? TOO_MUCH_UNCOMMITTED : LEADERSHIP_MOVES));
+            request.answer(
+                    meaningOf(refusal, core.hasTooMuchUncommitted() ? TOO_MUCH_UNCOMMITTED : NextLeader.HANDING_OVER));
         }
     }
 

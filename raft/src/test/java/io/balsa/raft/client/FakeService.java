@@ -1,6 +1,7 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -14,10 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A server whose answers the test sets. It remembers all requests. */
+/** A server whose answers the test sets. It remembers all requests, and holds those for the next leader apart. */
 public final class FakeService implements RaftService, AutoCloseable {
     public final List<ClientRequest> requests = new ArrayList<>();
     public final Deque<CompletableFuture<ClientResponse>> unanswered = new ArrayDeque<>();
+    public final List<CompletableFuture<ClientResponse>> subscriptions = new ArrayList<>();
+    private Optional<ClientResponse> toSubscriptions = Optional.empty();
     private Function<ClientRequest, Optional<ClientResponse>> behaviour = request -> Optional.empty();
     private boolean neverConnects;
     private boolean closed;
@@ -50,6 +53,12 @@ public final class FakeService implements RaftService, AutoCloseable {
         return answers(new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("hinted"), address))));
     }
 
+    /** Sets the response that all further requests for the next leader get at once. */
+    public FakeService answersSubscriptions(ClientResponse response) {
+        toSubscriptions = Optional.of(response);
+        return this;
+    }
+
     /** Makes requests wait for a connection, so that they can be taken back. */
     public FakeService neverConnects() {
         neverConnects = true;
@@ -69,6 +78,12 @@ public final class FakeService implements RaftService, AutoCloseable {
 
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+        if (NextLeader.isRequest(request)) {
+            CompletableFuture<ClientResponse> news = new CompletableFuture<>();
+            toSubscriptions.ifPresent(news::complete);
+            subscriptions.add(news);
+            return news;
+        }
         requests.add(request);
         Optional<ClientResponse> response = behaviour.apply(request);
         if (response.isPresent()) {

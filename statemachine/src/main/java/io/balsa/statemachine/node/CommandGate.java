@@ -2,6 +2,7 @@ package io.balsa.statemachine.node;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
@@ -101,10 +102,11 @@ public final class CommandGate implements PartsService {
                 : service.submit(request);
     }
 
-    /** Raft serves only the request for its health, so each user may send them. */
+    /** Raft serves only the requests for its health and for the next leader, so each user may send them. */
     @Override
     public Demand demandOf(ClientRequest.ForPart request) {
-        return new Demand(HealthReport.isRequest(request) ? "status" : "unknown request", "", Set.of());
+        boolean isStatus = HealthReport.isRequest(request) || NextLeader.isRequest(request);
+        return new Demand(isStatus ? "status" : "unknown request", "", Set.of());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -56,6 +57,15 @@ public abstract class Call<T> extends ChargedCall {
 
     /** Whether a server has sent it to the leader, as a diverged one does even with a read that needs none. */
     private boolean wasRedirected;
+
+    /** Cancels a backoff that the next leader may end early; null during all others, and outside of one. */
+    private Runnable cancelBackoff;
+
+    /** Follows news of a leader that came amid a round of attempts, in place of the next backoff; null if none came. */
+    private Runnable followNews;
+
+    /** The leader that has rejected this call because it hands over; null if none has. */
+    private String handingOver;
 
     private boolean isLastAttempt;
     private boolean ended;
@@ -139,10 +149,17 @@ public abstract class Call<T> extends ChargedCall {
         return FailedAttempts.rejectionOf(subject, response);
     }
 
-    /** Called after a failed attempt. If true, the call does not retry by itself, and waits until it is {@linkplain #resume resumed}. */
-    boolean waitsForItsTurn() {
+    /**
+     * Called after a failed attempt. If true, the call does not retry by itself, and waits until it is {@linkplain #resume resumed}.
+     *
+     * @param notLeader the server of the attempt if it does not lead or is gone; empty if it is busy or slow
+     */
+    boolean waitsForItsTurn(Optional<String> notLeader) {
         return false;
     }
+
+    /** Called when an attempt has gone directly to the server that the client believes to lead. */
+    void sentToLeader(String address) {}
 
     /** The backoff before the next attempt; 0 for none. */
     long backoffNanos(int retries) {
@@ -254,18 +271,30 @@ public abstract class Call<T> extends ChargedCall {
         if (hasOneRound()) {
             endUnserved("no server could serve it");
         } else {
-            backOff(this::attemptNext);
+            backOff(this::attemptNext, true);
         }
     }
 
-    private void backOff(Runnable retry) {
-        if (!ended) {
-            long delayNanos = backoffNanos(failures().pause());
-            if (delayNanos == 0) {
+    /** @param lacksLeader whether the next leader ends the backoff; that after a busy server always lasts */
+    private void backOff(Runnable retry, boolean lacksLeader) {
+        if (ended) {
+            return;
+        }
+        long delayNanos = backoffNanos(failures().pause());
+        if (delayNanos == 0) {
+            retry.run();
+        } else if (lacksLeader && followNews != null) {
+            Runnable follow = followNews;
+            followNews = null;
+            follow.run();
+        } else if (lacksLeader) {
+            cancelBackoff = dispatcher.loop().schedule(delayNanos, () -> {
+                cancelBackoff = null;
                 retry.run();
-            } else {
-                dispatcher.loop().schedule(delayNanos, retry);
-            }
+            });
+            dispatcher.leaderNews().subscribe();
+        } else {
+            dispatcher.loop().schedule(delayNanos, retry);
         }
     }
 
@@ -304,6 +333,9 @@ public abstract class Call<T> extends ChargedCall {
         boolean isForwarded = route.forwards(request);
         if (request instanceof ClientRequest.Propose command && !isForwarded) {
             takeBack = dispatcher.runTo(address, service).add(this, current, command);
+            if (address.equals(dispatcher.leaderAddress().orElse(null))) {
+                sentToLeader(address);
+            }
             return;
         }
 
@@ -320,6 +352,7 @@ public abstract class Call<T> extends ChargedCall {
                     ClientResponse known = thrown == null ? answer : new ClientResponse.Unknown("no answer: " + thrown);
                     if (isForwarded) {
                         route.responded(known);
+                        dispatcher.leaderNews().noteForwarded(address, known);
                     }
                     responded(current, address, known);
                 }));
@@ -406,6 +439,8 @@ public abstract class Call<T> extends ChargedCall {
         boolean wasReplaced = wasConnectionReplaced();
         endAttempt();
         failures.remember(address, response);
+        handingOver = NextLeader.isHandingOver(response) ? address : handingOver;
+        dispatcher.leaderNews().note(address, response);
         if (!isCertain) {
             doubt();
         }
@@ -414,9 +449,13 @@ public abstract class Call<T> extends ChargedCall {
             rejected(FailedAttempts.describe(response), rejection.get());
         } else if (!isRepeatable() && (doubts > 0 || !hasEffect())) {
             endUnserved("it can't be tried again");
-        } else if (!waitsForItsTurn()) {
+        } else if (!waitsForItsTurn(isOverload(response) ? Optional.empty() : Optional.of(address))) {
             retry(address, response, wasReplaced);
         }
+    }
+
+    private static boolean isOverload(ClientResponse response) {
+        return response instanceof ClientResponse.Busy && !NextLeader.isHandingOver(response);
     }
 
     private void retry(String address, ClientResponse response, boolean wasReplaced) {
@@ -424,7 +463,7 @@ public abstract class Call<T> extends ChargedCall {
             dispatcher.endpoints().notLeader(address);
             redirect(address, notLeader.leader());
         } else if (response instanceof ClientResponse.Busy) {
-            backOff(() -> attempt(address));
+            backOff(() -> attempt(address), !isOverload(response));
         } else if (wasReplaced) {
             // The server has just responded on the new connection, while those to the others may be dead too.
             attempt(address);
@@ -465,6 +504,55 @@ public abstract class Call<T> extends ChargedCall {
         }
     }
 
+    // ---- news of a leader ------------------------------------------------------------------------------------------
+
+    /**
+     * Ends a wait for a leader.
+     *
+     * @param news the response of a server to the request for the {@link NextLeader}
+     */
+    final void wake(String from, ClientResponse news) {
+        if (failures == null || ended) {
+            return;
+        }
+        String current = inFlightTo;
+        Optional<String> leader = news instanceof ClientResponse.NotLeader notLeader
+                ? notLeader.leader().map(LeaderHint::clientAddress)
+                : Optional.of(from).filter(any -> news instanceof ClientResponse.Done);
+        if (current == null && cancelBackoff != null) {
+            cancelBackoff.run();
+            cancelBackoff = null;
+            follow(from, news);
+        } else if (leader.isPresent() && leader.get().equals(current)) {
+            // The attempt may have arrived before the election.
+            followNews = () -> follow(from, news);
+            dispatcher.endpoints().perhapsLeader(current);
+            sentToLeader(current);
+        } else if (leader.isPresent() && current != null && current.equals(handingOver) && isRepeatable()) {
+            handingOver = null;
+            giveUpAttempt();
+            if (!ended && !waitsForItsTurn(Optional.of(current))) {
+                failures.beginRound();
+                follow(from, news);
+            }
+        } else {
+            followNews = () -> follow(from, news);
+        }
+    }
+
+    private void follow(String from, ClientResponse news) {
+        if (news instanceof ClientResponse.Done) {
+            dispatcher.endpoints().leader(from);
+        } else {
+            dispatcher.endpoints().notLeader(from);
+        }
+        if (hasEffect() && needsLeader() && news instanceof ClientResponse.NotLeader notLeader) {
+            redirect(from, notLeader.leader());
+        } else {
+            attemptNext();
+        }
+    }
+
     // ---- silence ---------------------------------------------------------------------------------------------------
 
     /** Whether this call has been waiting for a server since before the given time. */
@@ -477,7 +565,7 @@ public abstract class Call<T> extends ChargedCall {
         if (silent.equals(inFlightTo) && needsLeader() && isRepeatable()) {
             failures().remember(silent, "no answer, and " + successor + " leads now");
             giveUpAttempt();
-            if (!ended && !waitsForItsTurn()) {
+            if (!ended && !waitsForItsTurn(Optional.of(silent))) {
                 attempt(successor);
             }
         }
@@ -497,7 +585,7 @@ public abstract class Call<T> extends ChargedCall {
         failures()
                 .remember(address, "no answer for " + inWords(waitedNanos) + (problem.isEmpty() ? "" : ": " + problem));
         giveUpAttempt();
-        if (!ended && !waitsForItsTurn()) {
+        if (!ended && !waitsForItsTurn(Optional.empty())) {
             if (!wasOnShortcut) {
                 dispatcher.endpoints().notLeader(address);
                 dispatcher.endpoints().silent(address, dispatcher.nanoTime());

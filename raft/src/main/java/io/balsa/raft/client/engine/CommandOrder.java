@@ -1,7 +1,10 @@
 package io.balsa.raft.client.engine;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The commands of a session that are in flight, in the order of their calls.
@@ -11,8 +14,14 @@ import java.util.List;
  * up, and those can't follow it. That holds however the attempts travel.
  *
  * <p><b>How they are retried.</b> As a whole, by go-back-N. Only the first command retries by itself: it backs off, and finds the leader. When
- * an attempt fails, all later commands are sent again in order. Each response allows one more in flight, starting from one, so a server at its
- * limit does not get the whole window again and again.
+ * an attempt fails, all later commands are sent again in order.
+ *
+ * <ul>
+ *   <li>After a busy or silent server, each response allows one more in flight, starting from one. So a server at its limit does not
+ *       get the whole window again and again.
+ *   <li>After a change of leader, the window keeps its size. The others wait until the first command goes to a new leader, and
+ *       follow it at once. They do that once per server, and otherwise wait for its response, so an outage multiplies no retries.
+ * </ul>
  */
 final class CommandOrder {
     /** A blocked command gives up this part of its timeout early, while it still knows that it was not applied. */
@@ -32,6 +41,15 @@ final class CommandOrder {
     private int sent;
 
     private long maxSent = Integer.MAX_VALUE;
+
+    /** Whether the commands wait for the first one to find the leader. */
+    private boolean isSeeking;
+
+    /** The command that has last missed the leader. A response to an earlier one comes from the outgoing leader. */
+    private long missedSequence;
+
+    /** The servers that had the window since the leader was missed. */
+    private final Set<String> missedAt = new HashSet<>();
 
     /** The last numbers of a write, and of a command that is no upkeep. */
     private long lastWrite;
@@ -82,7 +100,7 @@ final class CommandOrder {
     boolean sendNext() {
         WindowCall call = next;
         if (call == null
-                || sent >= maxSent
+                || sent >= (isSeeking ? 1 : maxSent)
                 || !call.entrant.maySendBehind(sent)
                 || (!isEnforced && call.entrant.rank() == Entrant.Rank.RELEASE && !isPast(call.lastWrite))) {
             return false;
@@ -103,8 +121,12 @@ final class CommandOrder {
         return first == null || first.sequence > sequence;
     }
 
-    /** Called when an attempt of a command has failed. Returns false if it is the first one, which retries by itself. */
-    boolean goBackTo(WindowCall failed) {
+    /**
+     * Called when an attempt of a command has failed. Returns false if it is the first one, which retries by itself.
+     *
+     * @param notLeader the server of the attempt if it does not lead or is gone; empty if it is busy or slow
+     */
+    boolean goBackTo(WindowCall failed, Optional<String> notLeader) {
         if (!failed.isSent) {
             return true;
         }
@@ -117,9 +139,23 @@ final class CommandOrder {
             call.isSent = false;
             sent--;
         }
-        maxSent = 1;
+        if (!isSeeking) {
+            notLeader.ifPresent(missedAt::add);
+        }
+        isSeeking = notLeader.isPresent();
+        missedSequence = failed.sequence;
+        maxSent = isSeeking ? maxSent : 1;
         reasonsOfFirst = isFirst ? failed.reasons() : reasonsOfFirst;
         return !isFirst;
+    }
+
+    /** Notes that a command went to a supposed leader. Returns whether the commands that have waited for that may follow it. */
+    boolean followTo(WindowCall call, String address) {
+        // A server that is elected between two commands would reorder them, unless the state machine checks their
+        // order.
+        boolean follows = isSeeking && call == first && isEnforced && !missedAt.contains(address);
+        isSeeking &= !follows;
+        return follows;
     }
 
     /** Called when the leader was silent only because it queues commands. Those that are held back here would lose their turn there. */
@@ -134,6 +170,10 @@ final class CommandOrder {
             reasonsOfFirst = null;
         } else if (call == first) {
             reasonsOfFirst = call.reasons();
+        }
+        if (isAnswered && call.sequence >= missedSequence) {
+            isSeeking = false;
+            missedAt.clear();
         }
         maxSent += isAnswered ? 1 : 0;
         sent -= call.isSent ? 1 : 0;

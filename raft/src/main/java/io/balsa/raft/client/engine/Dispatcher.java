@@ -68,6 +68,7 @@ public final class Dispatcher {
     private final RetryDelays retryDelays;
     private final LeaderRoute route;
     private final LeaderWatch leaderWatch;
+    private final LeaderNews leaderNews;
     private final Map<CallRoom.Kind, CallRoom> rooms = new EnumMap<>(CallRoom.Kind.class);
 
     /**
@@ -100,6 +101,7 @@ public final class Dispatcher {
         retryDelays = new RetryDelays(settings.backoff(), settings.random());
         route = new LeaderRoute(this);
         leaderWatch = new LeaderWatch(this);
+        leaderNews = new LeaderNews(this, leaderWatch);
         for (CallRoom.Kind kind : CallRoom.Kind.values()) {
             rooms.put(kind, new CallRoom(settings.maxCalls(), settings.maxBytes()));
             leftRequests.put(kind, new CallRoom(settings.maxCalls(), settings.maxBytes()));
@@ -244,6 +246,7 @@ public final class Dispatcher {
 
     /** Notes a successful call. */
     void servedBy(String address) {
+        leaderNews.served();
         if (poller != null) {
             poller.served(address);
         }
@@ -311,6 +314,7 @@ public final class Dispatcher {
     private void repair(Throwable failure) {
         timeouts.reset();
         leaderWatch.reset();
+        leaderNews.reset();
         route.reset();
         resetPoller();
         abandonAll("a task of the client has failed with " + failure);
@@ -335,6 +339,10 @@ public final class Dispatcher {
 
     LeaderRoute route() {
         return route;
+    }
+
+    LeaderNews leaderNews() {
+        return leaderNews;
     }
 
     CallList pending() {

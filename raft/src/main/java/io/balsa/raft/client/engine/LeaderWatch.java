@@ -83,11 +83,13 @@ final class LeaderWatch {
         int ticks = silentTicks;
         boolean isTimeForLongCalls = ticks % LONGEST_INTERVAL_TICKS == 0
                 || (ticks >= FIRST_TICK_FOR_LONG_CALLS && Integer.bitCount(ticks) == 1);
-        if (!isTimeForLongCalls && ticks > EAGER_TICKS) {
-            return false;
-        }
+        return (isTimeForLongCalls || ticks <= EAGER_TICKS) && isAwaited(leader, isTimeForLongCalls);
+    }
+
+    /** Whether a call has waited for a server since the last tick. */
+    private boolean isAwaited(String leader, boolean countsLongCalls) {
         for (Call<?> call : dispatcher.pending().copy()) {
-            if (call.hasWaitedFor(leader, lastNanos) && (isTimeForLongCalls || !call.mayTakeLong())) {
+            if (call.hasWaitedFor(leader, lastNanos) && (countsLongCalls || !call.mayTakeLong())) {
                 return true;
             }
         }
@@ -97,22 +99,34 @@ final class LeaderWatch {
     private void askAnother(String silent) {
         List<String> others = endpoints.others(silent);
         if (!others.isEmpty()) {
-            String asked = others.get(silentTicks % others.size());
-            ask(asked, answer -> {
-                highestTerm = Math.max(highestTerm, answer.term());
-                String named = answer.leader().map(LeaderHint::clientAddress).orElse("");
-                if (answer.role() == Role.LEADER) {
-                    found(silent, asked, answer);
-                } else if (!named.equals(silent) && endpoints.mayConnectTo(named)) {
-                    endpoints.distrust(named);
-                    ask(named, itself -> {
-                        if (LeaderRoute.isLeader(itself, answer.leader().orElseThrow())) {
-                            found(silent, named, itself);
-                        }
-                    });
-                }
-            });
+            askForSuccessor(silent, others.get(silentTicks % others.size()));
         }
+    }
+
+    /** Called when a server has reported a new leader. If the last one is silent, its calls need not wait for the next tick. */
+    void elected(String reporter) {
+        if (silentTicks > 0 && !reporter.equals(lastLeader) && isAwaited(lastLeader, true)) {
+            askForSuccessor(lastLeader, reporter);
+        }
+    }
+
+    private void askForSuccessor(String silent, String asked) {
+        ask(asked, answer -> {
+            highestTerm = Math.max(highestTerm, answer.term());
+            String named = answer.leader().map(LeaderHint::clientAddress).orElse("");
+            if (answer.role() == Role.LEADER) {
+                found(silent, asked, answer);
+            } else if (!named.equals(silent) && endpoints.mayConnectTo(named)) {
+                endpoints.distrust(named);
+                ask(named, itself -> {
+                    if (LeaderRoute.isLeader(itself, answer.leader().orElseThrow())) {
+                        found(silent, named, itself);
+                    }
+                });
+            } else if (isAwaited(silent, false)) {
+                dispatcher.leaderNews().subscribeAt(asked, answer.leader());
+            }
+        });
     }
 
     /** A failed request needs no handling: the next tick asks again. */

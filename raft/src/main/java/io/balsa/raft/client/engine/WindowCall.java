@@ -156,14 +156,22 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     }
 
     @Override
-    boolean waitsForItsTurn() {
-        if (isOrdered && order.goBackTo(this)) {
+    boolean waitsForItsTurn(Optional<String> notLeader) {
+        // A verdict comes from a leader's state machine.
+        if (isOrdered && order.goBackTo(this, verdict == Entrant.Verdict.FINAL ? notLeader : Optional.empty())) {
             return true;
         }
         if (isOverloaded && isTooLateForQueue()) {
             shed(reasons());
         }
         return hasEnded();
+    }
+
+    @Override
+    void sentToLeader(String address) {
+        if (isOrdered && order.followTo(this, address)) {
+            dispatcher.loop().execute(window::startWaiting);
+        }
     }
 
     @Override
@@ -184,7 +192,7 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     void rejected(String reason, RequestException rejection) {
         if (isInDoubt() && isRepeatable() && !isNoOp && entrant.becomesNoOp(rejection)) {
             isNoOp = true;
-            if (!waitsForItsTurn()) {
+            if (!waitsForItsTurn(Optional.empty())) {
                 resume();
             }
         } else {

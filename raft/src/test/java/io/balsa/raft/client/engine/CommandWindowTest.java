@@ -6,15 +6,19 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandWindowTest {
     private static final ClientResponse APPLIED = new ClientResponse.Applied(1, new byte[] {0});
@@ -306,6 +310,58 @@ class CommandWindowTest {
         started.get(1).respond();
         started.get(2).respond();
         assertThat(attempts()).hasSize(11).endsWith("4 after 3", "5 after 4", "6 after 5");
+    }
+
+    static List<ClientResponse> withoutALeader() {
+        return List.of(
+                new ClientResponse.NotLeader(Optional.empty()),
+                new ClientResponse.Unavailable("connection refused"),
+                new ClientResponse.Unknown("the connection was lost"),
+                NextLeader.HANDING_OVER);
+    }
+
+    @ParameterizedTest
+    @MethodSource("withoutALeader")
+    void withoutALeaderOnlyTheFirstCommandRetriesAndTheWindowKeepsItsSize(ClientResponse failure) {
+        widen(CommandWindow.Guarantee.IN_ORDER);
+        add(5);
+        started.forEach(call -> call.respond(failure));
+        for (int round = 0; round < 3; round++) {
+            add(1);
+            time.advance(250);
+            started.get(0).respond(failure);
+        }
+        time.advance(250);
+        assertThat(attempts().subList(5, attempts().size())).containsOnly("1 after 0");
+
+        started.get(0).respond();
+        assertThat(attempts())
+                .endsWith("2 after 0", "3 after 2", "4 after 3", "5 after 4", "6 after 5", "7 after 6", "8 after 7");
+    }
+
+    @Test
+    void responsesOfTheOutgoingLeaderDoNotSendItTheWindowAgain() {
+        widen(CommandWindow.Guarantee.IN_ORDER);
+        add(5);
+        started.subList(2, 5).forEach(call -> call.respond(NextLeader.HANDING_OVER));
+        started.get(0).respond();
+        assertThat(attempts()).hasSize(5);
+
+        started.get(1).respond();
+        assertThat(attempts()).hasSize(6).endsWith("3 after 0");
+    }
+
+    @Test
+    void aBusyNewLeaderGetsTheWindowAtAGrowingRate() {
+        widen(CommandWindow.Guarantee.IN_ORDER);
+        add(5);
+        started.forEach(call -> call.respond(new ClientResponse.NotLeader(Optional.empty())));
+        time.advance(100);
+        started.get(0).respond(new ClientResponse.Busy());
+        time.advance(100);
+        started.get(0).respond();
+
+        assertThat(attempts()).endsWith("1 after 0", "2 after 0", "3 after 2");
     }
 
     @Test

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  * The options of a {@link RaftNode}. Immutable; {@link #builder()} begins with the defaults.
  *
  * @param heartbeatInterval how often a leader sends a message to a follower at least; above a second, it still does so every second
- * @param electionTimeout a follower campaigns after a random time from this to twice this without a leader
+ * @param electionTimeout a follower campaigns after a random time from this to twice this without a leader, or
+ *     just after this if its connection to the leader has closed
  * @param inboxCapacity how many messages of other servers wait at most; further ones are dropped, and the senders repeat them
  * @param inboxBytes how many bytes these messages have at most; also the limit for the queries of unanswered reads
  * @param maxCommandBytes a larger command or query is refused as invalid

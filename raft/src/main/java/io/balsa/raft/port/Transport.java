@@ -116,7 +116,10 @@ public interface Transport extends AutoCloseable {
         /** A message can't be sent because its content was damaged in this server's memory. The server must halt. */
         default void onDamage(InvariantViolation damage) {}
 
-        /** A connection has broken, or messages were dropped. Reported once until messages get through again. */
+        /**
+         * A connection has broken, or messages were dropped. Reported once until messages get through again. Followers
+         * replace a dead leader sooner if its broken connection is reported at once.
+         */
         void onUnreachable(NodeId peer);
 
         /**

@@ -10,12 +10,14 @@ import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Lets the application reject commands before they reach the node. It is application code, so it runs on a thread of its own, and the commands keep
@@ -28,8 +30,14 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
 
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final ClientResponse LEADERSHIP_ENDED = new ClientResponse.NotLeader(Optional.empty());
+
+    /** @param next the node, or the service of the leadership to which the command is bound */
     private record Pending(
-            ClientRequest.Propose command, CompletableFuture<ClientResponse> response, long queuedNanos) {}
+            ClientRequest.Propose command,
+            RaftService next,
+            CompletableFuture<ClientResponse> response,
+            long queuedNanos) {}
 
     private record Probe(byte[] payload, long leaderNanos) {}
 
@@ -49,6 +57,9 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     private final Queue<Pending> queue = new ArrayDeque<>();
     private long queuedBytes;
     private boolean isClosed;
+
+    /** The command in the validator, until it is passed on; otherwise null. */
+    private Pending current;
 
     private CommandValidation(
             RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
@@ -72,11 +83,32 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
 
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+        return submit(request, node);
+    }
+
+    /**
+     * Rejects the commands of a leadership that has ended, which a slow validator would leave in doubt.
+     *
+     * @param ofLeadership the service of the next leadership; null if there is none
+     * @return that service behind the validator, or null
+     */
+    RaftService leadershipChanged(RaftService ofLeadership) {
+        List<Pending> lapsed;
+        synchronized (this) {
+            lapsed = Stream.concat(Stream.ofNullable(current), queue.stream())
+                    .filter(pending -> !pending.next().equals(node))
+                    .toList();
+        }
+        lapsed.forEach(pending -> pending.response().complete(LEADERSHIP_ENDED));
+        return ofLeadership == null ? null : request -> submit(request, ofLeadership);
+    }
+
+    private CompletableFuture<ClientResponse> submit(ClientRequest request, RaftService next) {
         if (!(request instanceof ClientRequest.Propose command)
                 || SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes()) {
-            return node.submit(request);
+            return next.submit(request);
         }
-        Pending pending = new Pending(command, new CompletableFuture<>(), System.nanoTime());
+        Pending pending = new Pending(command, next, new CompletableFuture<>(), System.nanoTime());
         synchronized (this) {
             if (isClosed) {
                 return CompletableFuture.completedFuture(CLOSED);
@@ -95,6 +127,7 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     private synchronized Pending next() {
         Pending pending = queue.poll();
         queuedBytes -= pending == null ? 0 : pending.command().command().length;
+        current = pending;
         return pending;
     }
 
@@ -105,6 +138,9 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
         if (pending == null) {
             return 0;
         }
+        if (pending.response().isDone()) {
+            return 1;
+        }
         long startNanos = System.nanoTime();
         byte[] payload = pending.command().command();
         boolean isCopy = SessionCommand.areCopies(payload, slowCommand);
@@ -114,15 +150,20 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
             slowCommand = payload;
             slowRejection = rejection;
         }
+        synchronized (this) {
+            current = null;
+        }
         if (rejection.isPresent()) {
             pending.response().complete(rejection.get());
         } else {
-            CompletableFuture<?> unused = node.submit(pending.command()).thenAccept(response -> {
-                if (!isCopy && response instanceof ClientResponse.Applied applied) {
-                    probes.validated(applied.index(), endNanos - startNanos, endNanos - pending.queuedNanos());
-                }
-                pending.response().complete(response);
-            });
+            CompletableFuture<?> unused = pending.next()
+                    .submit(pending.command())
+                    .thenAccept(response -> {
+                        if (!isCopy && response instanceof ClientResponse.Applied applied) {
+                            probes.validated(applied.index(), endNanos - startNanos, endNanos - pending.queuedNanos());
+                        }
+                        pending.response().complete(response);
+                    });
         }
         return 1;
     }

@@ -184,7 +184,20 @@ final class GroupAssembly<M> {
                         peers.transports().memberMessages(),
                         group,
                         new GroupMarkers(node, replica.sessions(), () -> support.response(0))));
-        port.clients().begin(group, serviceOf(node, hosting.apply(verifier.before(node)), options, support));
+        RaftService service = hosting.apply(verifier.before(node));
+        Optional<CommandValidation> validation = validationBefore(service, options);
+        node.followLeadership((bound, token) -> {
+            // The calls come first, so that they know a token before a listener gets it.
+            calls.leadershipChanged(validation.isPresent() ? validation.get().leadershipChanged(bound) : bound, token);
+            leaders.leadershipChanged(token);
+        });
+        RaftService validated =
+                validation.map(present -> unlessHung(present, node, options)).orElse(service);
+        port.clients()
+                .begin(
+                        group,
+                        new GroupQueries<>(
+                                validated, reads, support, replica, options.maxCommandBytes(), port.timer()));
         // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
@@ -213,19 +226,14 @@ final class GroupAssembly<M> {
                 : validation.submit(request);
     }
 
-    private RaftService serviceOf(RaftNode node, RaftService service, RaftOptions options, SessionSupport support) {
-        RaftService validated = description
-                .validator
-                .<RaftService>map(validator -> parts.keep(
-                        "validator",
-                        CommandValidation.before(
-                                service,
-                                command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
-                                options,
-                                port.states().newSlot(),
-                                activities.probe())))
-                .map(validation -> unlessHung(validation, node, options))
-                .orElse(service);
-        return new GroupQueries<>(validated, reads, support, replica, options.maxCommandBytes(), port.timer());
+    private Optional<CommandValidation> validationBefore(RaftService service, RaftOptions options) {
+        return description.validator.map(validator -> parts.keep(
+                "validator",
+                CommandValidation.before(
+                        service,
+                        command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
+                        options,
+                        port.states().newSlot(),
+                        activities.probe())));
     }
 }

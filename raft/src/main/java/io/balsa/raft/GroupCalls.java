@@ -72,6 +72,15 @@ final class GroupCalls implements AutoCloseable {
         return session.propose(command, timeout);
     }
 
+    CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
+        return session.proposeAsLeader(fencingToken, command, timeout);
+    }
+
+    /** See {@link GroupSession#leadershipChanged}. */
+    void leadershipChanged(RaftService service, long fencingToken) {
+        session.leadershipChanged(service, fencingToken);
+    }
+
     /** Sends a query. The future completes when the query was answered. */
     CompletableFuture<?> read(ReadConsistency consistency, byte[] query, Duration timeout) {
         Optional<String> rejection = divergence.get();

@@ -155,11 +155,6 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     }
 
     @Override
-    public void onTerm(long term, long firstIndex) {
-        listeners.termApplied(term, firstIndex);
-    }
-
-    @Override
     public void onMembers(Configuration members) {
         listeners.membersApplied(members);
     }

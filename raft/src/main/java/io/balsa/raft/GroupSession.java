@@ -6,6 +6,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.client.engine.GroupProposer;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,6 +31,15 @@ final class GroupSession {
     CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
         // A copy, because the application may change its own array.
         return proposer.propose(command.clone(), Durations.toNanos(timeout));
+    }
+
+    CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
+        return proposer.proposeAsLeader(fencingToken, command.clone(), Durations.toNanos(timeout));
+    }
+
+    /** See {@link GroupProposer#leadershipChanged}. */
+    void leadershipChanged(RaftService service, long fencingToken) {
+        proposer.leadershipChanged(service, fencingToken);
     }
 
     CompletableFuture<byte[]> read(ReadConsistency consistency, byte[] query, Duration timeout) {

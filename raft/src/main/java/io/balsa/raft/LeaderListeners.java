@@ -53,7 +53,6 @@ final class LeaderListeners implements RoleListener {
     private final List<LeadershipListener> leadershipListeners = new ArrayList<>();
     private final List<Consumer<? super Configuration>> memberListeners = new ArrayList<>();
     private Optional<NodeId> leader = Optional.empty();
-    private long term;
     private boolean hasEnded;
 
     /** The leadership of this member that the listeners know of; 0 for none. */
@@ -62,12 +61,12 @@ final class LeaderListeners implements RoleListener {
     private Configuration members = Configuration.EMPTY;
 
     // Written by the thread that applies entries, which must not wait for a listener.
-    private volatile AppliedTerm applied = new AppliedTerm(0, 0);
     private volatile Configuration appliedMembers = Configuration.EMPTY;
 
     private volatile Runnable onMembersApplied = () -> {};
 
-    private record AppliedTerm(long term, long firstIndex) {}
+    /** The node's current leadership, which the listeners may not know of yet; 0 for none. */
+    private volatile long tokenOfNode;
 
     /** @param activities gets a finding if a listener fails to start, until that leadership is over */
     LeaderListeners(NodeId self, Executor executor, Activities activities) {
@@ -142,16 +141,15 @@ final class LeaderListeners implements RoleListener {
     public void onRoleChange(Ready.RoleChange change) {
         updates.add(() -> {
             if (!hasEnded) {
-                term = change.term();
                 setLeader(change.leader());
             }
         });
         drain();
     }
 
-    /** See {@link io.balsa.raft.hosted.HostedMachine#onTerm}. */
-    void termApplied(long appliedTerm, long firstIndex) {
-        applied = new AppliedTerm(appliedTerm, firstIndex);
+    /** See {@link io.balsa.raft.node.RaftNode#followLeadership}. */
+    void leadershipChanged(long token) {
+        tokenOfNode = token;
         later(this::updateLeadership);
     }
 
@@ -274,11 +272,9 @@ final class LeaderListeners implements RoleListener {
     }
 
     private void updateLeadership() {
-        AppliedTerm reached = applied;
         // Set before isClosing is read, so that a closing thread either prevents a start or waits for it.
         hasLeaderWork = !leadershipListeners.isEmpty();
-        long token =
-                !isClosing && leader.equals(Optional.of(self)) && reached.term() == term ? reached.firstIndex() : 0;
+        long token = isClosing || hasEnded ? 0 : tokenOfNode;
         if (fencingToken > 0 && fencingToken != token) {
             fencingToken = 0;
             stopping = Thread.currentThread();
@@ -286,7 +282,7 @@ final class LeaderListeners implements RoleListener {
             stopping = null;
             activities.reportFailure(Optional.empty());
         }
-        if (fencingToken != token && !hasEnded) {
+        if (fencingToken != token && leader.equals(Optional.of(self))) {
             fencingToken = token;
             tellAll(leadershipListeners, this::start);
         }

@@ -6,11 +6,15 @@ package io.balsa.raft;
  */
 public interface LeadershipListener {
     /**
-     * This member leads, and its state has applied all commands of earlier leaders. Start the work on a thread of your own, and return:
+     * This member leads. Its state has applied every command of {@link RaftGroup#proposeAsLeader} in earlier
+     * leaderships that will ever be applied. Commands of {@link RaftGroup#propose} may still follow, also those of a
+     * former leader.
+     *
+     * <p>Start the work on a thread of your own, and return:
      * {@link #stopped} waits for this call. If it throws or hangs, the member goes on leading, and {@link RaftGroup#health} has a warning.
      *
      * @param fencingToken larger than that of every earlier leadership of the group. A deposed leader learns of that late, so pass the token to
-     *     external resources, and let them reject smaller ones than they have seen
+     *     {@link RaftGroup#proposeAsLeader}, and let external resources reject smaller ones than they have seen
      */
     void started(long fencingToken);
 

@@ -155,6 +155,31 @@ public final class RaftGroup<M> implements AutoCloseable {
         return calls.propose(command, timeout);
     }
 
+    /** Proposes a command with the request timeout; see {@link #proposeAsLeader(long, byte[], Duration)}. */
+    public CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command) {
+        return proposeAsLeader(fencingToken, command, requestTimeout);
+    }
+
+    /**
+     * Proposes a command that is valid only in one leadership, such as a decision from the leader's memory. It enters
+     * the log on this member during that leadership, or never. So each later {@link LeadershipListener#started}, on
+     * any member, sees every such command that will ever be applied, even one whose outcome is unknown.
+     *
+     * <p>Otherwise it is like {@link #propose(byte[], Duration)}, and keeps its order with those commands. A command
+     * that fails does not stop the later ones. It may be called from {@link LeadershipListener#stopped} while this
+     * member closes.
+     *
+     * @param fencingToken the one that {@link LeadershipListener#started} got from this group on this member. The
+     *     tokens of different groups can be equal
+     * @return the result of the state. It fails at once with a {@link NotAppliedException} if the leadership has ended
+     *     before the command entered the log. After that it waits until this member learns the outcome, and fails with
+     *     an {@link io.balsa.raft.client.OutcomeUnknownException} at the timeout, or after a few seconds if other
+     *     commands wait behind it
+     */
+    public CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
+        return calls.proposeAsLeader(fencingToken, command, timeout);
+    }
+
     /** Reads the latest state with the request timeout; see {@link #read(ReadConsistency, Duration, Function)}. */
     public <R> CompletableFuture<R> read(Function<? super M, ? extends R> query) {
         return read(ReadConsistency.LINEARIZABLE, query);
@@ -253,8 +278,10 @@ public final class RaftGroup<M> implements AutoCloseable {
     }
 
     /**
-     * Adds a listener for the times in which this member leads. Unlike {@link #onLeaderChange}, it starts only once the state has applied all
-     * commands of earlier leaders. If that is the case already, it is called at once.
+     * Adds a listener for the times in which this member leads. Unlike {@link #onLeaderChange}, it starts only once the
+     * state has applied all commands that earlier leaders have put into the log. If that is the case already, it is
+     * called at once. A former leader's {@link #propose} is passed on to its successor and may be applied later, so
+     * use {@link #proposeAsLeader} for what only the leader may decide.
      */
     public void onLeadership(LeadershipListener listener) {
         leaders.addForLeadership(Objects.requireNonNull(listener, "listener"));

@@ -49,7 +49,7 @@ class LeaderListenersTest {
             });
             entered.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             for (int term = 1; term <= 4; term++) {
-                listeners.termApplied(term, term);
+                listeners.leadershipChanged(term);
             }
             pool.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, 4, Optional.of(SELF))));
             pool.execute(() -> read.complete(null));

@@ -37,6 +37,7 @@ class DocumentsTest {
         "README.md, server, EmbeddingExample",
         "docs/library.md, server, Prices",
         "docs/library.md, raft, Payments",
+        "docs/library.md, raft, OrderNumbers",
         "docs/many-groups.md, server, ManyGroupsExample",
     })
     void theExamplesAreThoseThatCompile(String document, String module, String type) {

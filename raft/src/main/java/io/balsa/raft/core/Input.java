@@ -44,7 +44,7 @@ public sealed interface Input {
      *
      * @param firstRequestId chosen by the driver for the first entry; each further entry has the next number. Returned in
      *     {@link Ready#proposals()} or {@link Ready#refusals()}
-     * @param type {@link EntryType#COMMAND} or {@link EntryType#CLOCK}
+     * @param type any but {@link EntryType#CONFIGURATION}
      * @param payloads one for each entry
      * @param isUpkeep whether all entries only keep clients' sessions alive or release resources; these may exceed {@link
      *     CoreOptions#maxUncommittedBytes} by one eighth

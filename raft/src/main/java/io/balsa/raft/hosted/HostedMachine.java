@@ -70,9 +70,6 @@ public interface HostedMachine extends StateMachine {
     /** Drops those results. */
     default void dropResults() {}
 
-    /** Called when a leader's first entry is applied, and with it all entries of earlier terms. Must not block. */
-    default void onTerm(long term, long firstIndex) {}
-
     /** Called with the members as of the last applied entry: at the start, and whenever they may have changed. Must not block. */
     default void onMembers(Configuration members) {}
 }

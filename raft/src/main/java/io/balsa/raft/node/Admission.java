@@ -82,7 +82,7 @@ final class Admission {
     /** Takes a request, unless it is too large or there are too many. */
     CompletableFuture<ClientResponse> admit(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose) {
-            return admitProposal(propose);
+            return admitProposal(propose, LeaderFence.NONE);
         } else if (request instanceof ClientRequest.Read read) {
             return admitRead(read);
         } else if (request instanceof ClientRequest.SnapshotPart part) {
@@ -138,14 +138,16 @@ final class Admission {
     }
 
     /** Takes commands in runs. Those that are traced, too large or too many are taken or rejected separately. */
-    void admitAll(List<ClientRequest.Propose> commands, Responses responses) {
+    void admitAll(List<ClientRequest.Propose> commands, long fencingToken, Responses responses) {
         int from = 0;
         while (from < commands.size()) {
             int to = endOfRun(commands, from);
             List<ClientRequest.Propose> run =
                     to - from == commands.size() ? commands : commands.subList(from, Math.max(to, from + 1));
-            if (to == from || !proposals.tryAdmit(new ProposalRun(run, responses.from(from), proposals), leader)) {
-                RaftService separately = this::admit;
+            if (to == from
+                    || !proposals.tryAdmit(
+                            new ProposalRun(run, fencingToken, responses.from(from), proposals), leader)) {
+                RaftService separately = command -> admitProposal((ClientRequest.Propose) command, fencingToken);
                 separately.submitAll(run, responses.from(from));
             }
             from += run.size();
@@ -169,12 +171,13 @@ final class Admission {
         return commands.size();
     }
 
-    private CompletableFuture<ClientResponse> admitProposal(ClientRequest.Propose request) {
+    /** @param fencingToken see {@link Proposal#fencingToken} */
+    CompletableFuture<ClientResponse> admitProposal(ClientRequest.Propose request, long fencingToken) {
         int bytes = SessionCommand.applicationBytes(request.command());
         if (bytes > options.maxCommandBytes()) {
             return proposals.refused(tooLarge("command", bytes));
         }
-        return proposals.admit(new Proposal(request, proposals), leader);
+        return proposals.admit(new Proposal(request, fencingToken, proposals), leader);
     }
 
     private CompletableFuture<ClientResponse> admitRead(ClientRequest.Read read) {

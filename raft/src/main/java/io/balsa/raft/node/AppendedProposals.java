@@ -49,6 +49,10 @@ final class AppendedProposals {
     private final List<ClientResponse> outcomes = new ArrayList<>();
     private long settledBytes;
 
+    // Used by the applier only: the term of the last applied entry, and the one up to which rejectOverwritten has run.
+    private long appliedTerm;
+    private long sweptTerm;
+
     AppendedProposals(Supplier<Optional<LeaderHint>> leader) {
         this.leader = leader;
     }
@@ -113,6 +117,7 @@ final class AppendedProposals {
 
     /** Notes the result of a committed entry, which {@link #tell} gives to its client. By the applier only. */
     void applied(long term, long index, byte[] result) {
+        appliedTerm = term;
         while (!taken.isEmpty()) {
             Appended appended = taken.peekFirst();
             long nextIndex = appended.firstIndex + done;
@@ -167,6 +172,22 @@ final class AppendedProposals {
         settled.clear();
         outcomes.clear();
         settledBytes = 0;
+        // Not before, since an answer goes to the whole rest of a run.
+        if (sweptTerm < appliedTerm && taken.isEmpty()) {
+            sweptTerm = appliedTerm;
+            rejectOverwritten();
+        }
+    }
+
+    /** Terms never decrease along a log, so an uncommitted entry of a term before the last applied one is lost. */
+    private void rejectOverwritten() {
+        List<Proposal> lost = new ArrayList<>();
+        synchronized (this) {
+            while (!inLog.isEmpty() && inLog.peekFirst().term < appliedTerm) {
+                lost.addAll(inLog.removeFirst().proposals);
+            }
+        }
+        lost.forEach(proposal -> proposal.answer(new ClientResponse.NotLeader(leader.get())));
     }
 
     /** Calls {@link #tell} if many or large results wait. By the applier only. */
@@ -176,20 +197,28 @@ final class AppendedProposals {
         }
     }
 
-    /** Leadership has ended for all terms below this one. Other servers may still commit what was appended in them. */
+    /**
+     * Leadership has ended for all terms below this one. Other servers may still commit what was appended in them, so
+     * clients ask the next leader. A command that is bound to the leadership can't, and waits here for its outcome.
+     */
     void leadershipEndedBefore(long term) {
-        List<Proposal> lost = new ArrayList<>();
+        List<Proposal> uncommitted = new ArrayList<>();
         synchronized (this) {
             inLog.removeIf(appended -> {
                 boolean gone = appended.term < term;
                 if (gone) {
-                    lost.addAll(appended.proposals);
+                    uncommitted.addAll(appended.proposals);
                 }
-                return gone;
+                return gone && appended.proposals.stream().noneMatch(Proposal::isBound);
             });
         }
-        for (Proposal proposal : lost) {
-            proposal.answer(new ClientResponse.Unknown("leadership changed before the command was committed"));
+        for (Proposal proposal : uncommitted) {
+            if (proposal.isBound()) {
+                // It frees its capacity, since a former leader that responds as busy would keep its clients.
+                proposal.table().remove(proposal);
+            } else {
+                proposal.answer(new ClientResponse.Unknown("leadership changed before the command was committed"));
+            }
         }
     }
 }

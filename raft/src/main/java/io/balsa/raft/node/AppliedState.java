@@ -12,6 +12,7 @@ import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.StateMachine;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.Consumer;
 
 /**
  * Advances the state machine by entries and snapshots, responds to the proposals and reads that waited for them, and publishes its progress. Only
@@ -36,6 +37,7 @@ final class AppliedState {
     private final Clock clock;
     private final Activities activities;
     private final ApplyCost cost = new ApplyCost();
+    private Consumer<LogEntry> onNoOp = entry -> {};
     private volatile boolean stopping;
 
     /** The end of the durable log; only kept for a state on disk. */
@@ -87,6 +89,11 @@ final class AppliedState {
 
     boolean isOnDisk() {
         return isOnDisk;
+    }
+
+    /** Sets the listener for applied no-ops, before the first entry. It must not block. */
+    void onNoOp(Consumer<LogEntry> listener) {
+        onNoOp = listener;
     }
 
     /** Applies no further entry. From any thread. */
@@ -201,11 +208,8 @@ final class AppliedState {
     }
 
     private void tellProgress(LogEntry applied) {
-        if (hosted == null) {
-            return;
-        }
         if (applied.type() == EntryType.NO_OP) {
-            hosted.onTerm(applied.term(), applied.index());
+            onNoOp.accept(applied);
         } else if (applied.type() == EntryType.CONFIGURATION) {
             tellMembers();
         }

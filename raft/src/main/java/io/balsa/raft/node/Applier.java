@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Owns the state machine: passes committed entries to {@link AppliedState} in order, and gives {@link StateReads} its turns between them.
@@ -147,6 +148,11 @@ final class Applier implements Task {
         this.activities = hosted == null ? new Activities() : hosted.activities();
         this.reads = new StateReads(stateMachine, clock, this::lastApplied, activities);
         this.state = new AppliedState(stateMachine, appliedIndex, snapshots, proposals, reads, clock, activities);
+    }
+
+    /** See {@link AppliedState#onNoOp}. */
+    void onNoOp(Consumer<LogEntry> listener) {
+        state.onNoOp(listener);
     }
 
     /** Adds committed entries. By the driver only, in order. */

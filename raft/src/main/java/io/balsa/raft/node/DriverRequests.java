@@ -77,7 +77,8 @@ final class DriverRequests {
         this.backpressure = backpressure;
         this.notLeader = notLeader;
         this.waiting = new ProposalQueue(applier.cost());
-        this.proposals = new ProposalBatcher(core, parts.appendedProposals(), delay, lastRequestId, tick);
+        this.proposals =
+                new ProposalBatcher(core, parts.watch().fence(), parts.appendedProposals(), delay, lastRequestId, tick);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
         this.nextLeader = new NextLeaderRequests(parts.self(), notLeader);
     }

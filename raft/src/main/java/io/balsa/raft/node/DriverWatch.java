@@ -20,6 +20,7 @@ final class DriverWatch {
 
     private final long deposedNanos;
     private final Consumer<Ready.RoleChange> listener;
+    private final LeaderFence fence = new LeaderFence();
     private final AtomicLong turns = new AtomicLong();
     private final AtomicLong restNanos = new AtomicLong();
     private volatile boolean isDeposed;
@@ -53,7 +54,17 @@ final class DriverWatch {
     synchronized void announce(Ready.RoleChange change) {
         role = change;
         isDeposed = false;
+        publish(change);
+    }
+
+    private void publish(Ready.RoleChange change) {
+        fence.roleChanged(change);
         listener.accept(change);
+    }
+
+    /** The token of the leadership that the application sees. */
+    LeaderFence fence() {
+        return fence;
     }
 
     /** Whether the core's leadership must not be shown. */
@@ -61,9 +72,15 @@ final class DriverWatch {
         return isDeposed;
     }
 
-    /** Notes that the driver runs, and that a majority still follows it. */
-    synchronized void stillLeads() {
+    /**
+     * Notes that the driver runs, and that a majority still follows it. The application has stopped its work, and some
+     * of its commands may be in flight, so the leadership goes on as a new one.
+     *
+     * @param noOpIndex of the entry that the driver has just appended for that
+     */
+    synchronized void stillLeads(long noOpIndex) {
         if (isDeposed) {
+            fence.renewAt(noOpIndex);
             announce(role);
         }
     }
@@ -90,7 +107,7 @@ final class DriverWatch {
     private synchronized void depose() {
         if (role.role() == Role.LEADER && !isDeposed) {
             isDeposed = true;
-            listener.accept(new Ready.RoleChange(Role.FOLLOWER, role.term(), Optional.empty()));
+            publish(new Ready.RoleChange(Role.FOLLOWER, role.term(), Optional.empty()));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -96,6 +97,13 @@ final class LeaderEntries {
         if (core.role() == Role.LEADER && applier.nextDeadlineMillis() != StateMachine.NO_DEADLINE) {
             proposeClockEntry();
         }
+    }
+
+    /** Appends a no-op. Returns false if the core rejects it, as during a transfer. */
+    boolean proposeNoOp() {
+        long before = core.lastIndex();
+        core.step(new Input.Propose(DriverRequests.NO_REQUEST, EntryType.NO_OP, List.of(new byte[0]), true));
+        return core.lastIndex() > before;
     }
 
     /** A group that can sleep records rarely even while it is awake. On a busy host, the records of many groups would keep each other awake. */

@@ -43,6 +43,7 @@ final class NodeMachinery {
     final Optional<SnapshotWriter> snapshotWriter;
     final Admission admission;
     final ReadLease lease;
+    final LeaderFence fence;
     final MembershipWatch membership;
     final Rivals rivals;
     final Readiness readiness;
@@ -115,6 +116,8 @@ final class NodeMachinery {
                 change -> activities.run(Part.LISTENER, false, () -> node.roleListener.onRoleChange(change)),
                 node.executor);
         watch = new DriverWatch(options.electionTimeout(), announcer::announce);
+        fence = watch.fence();
+        applier.onNoOp(entry -> fence.noOpApplied(entry.term(), entry.index()));
         Vitals vitals = new Vitals(
                 node.id, options.electionTimeout(), activities, new NodeConditions(node, snapshotWriter, transfer));
         if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {

@@ -14,6 +14,7 @@ class Proposal extends Request {
     private final byte[] command;
     private final boolean isUpkeep;
     private final long timeoutMillis;
+    private final long fencingToken;
     /** Null for nearly all commands, which are not traced. */
     private final CommandTrace trace;
 
@@ -28,12 +29,17 @@ class Proposal extends Request {
     }
 
     Proposal(ClientRequest.Propose request, RequestTable table) {
-        this(request, request.command().length + (long) LogEntry.OVERHEAD_BYTES, table);
+        this(request, LeaderFence.NONE, table);
+    }
+
+    Proposal(ClientRequest.Propose request, long fencingToken, RequestTable table) {
+        this(request, fencingToken, request.command().length + (long) LogEntry.OVERHEAD_BYTES, table);
     }
 
     /** @param bytes of all its commands */
-    Proposal(ClientRequest.Propose request, long bytes, RequestTable table) {
+    Proposal(ClientRequest.Propose request, long fencingToken, long bytes, RequestTable table) {
         super(bytes, table);
+        this.fencingToken = fencingToken;
         this.command = request.command();
         this.isUpkeep = request.isUpkeep();
         this.timeoutMillis = CommandTimeout.millisOf(request.trace());
@@ -47,6 +53,15 @@ class Proposal extends Request {
     @Override
     boolean isUpkeep() {
         return isUpkeep;
+    }
+
+    /** The token of the leadership to which its commands are bound, or {@link LeaderFence#NONE}. */
+    long fencingToken() {
+        return fencingToken;
+    }
+
+    boolean isBound() {
+        return fencingToken != LeaderFence.NONE;
     }
 
     /** Passes on its commands as proposals of their own. Only before it is handed over. */

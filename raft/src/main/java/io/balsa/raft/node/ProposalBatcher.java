@@ -5,10 +5,12 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import org.agrona.collections.MutableLong;
 
@@ -28,7 +30,10 @@ final class ProposalBatcher {
         }
     }
 
+    private static final ClientResponse LEADERSHIP_ENDED = new ClientResponse.NotLeader(Optional.empty());
+
     private final RaftCore core;
+    private final LeaderFence fence;
     private final AppendedProposals appendedProposals;
     private final ProposalDelay delay;
     private final MutableLong lastRequestId;
@@ -49,11 +54,13 @@ final class ProposalBatcher {
      */
     ProposalBatcher(
             RaftCore core,
+            LeaderFence fence,
             AppendedProposals appendedProposals,
             ProposalDelay delay,
             MutableLong lastRequestId,
             Runnable tick) {
         this.core = core;
+        this.fence = fence;
         this.appendedProposals = appendedProposals;
         this.delay = delay;
         this.lastRequestId = lastRequestId;
@@ -114,7 +121,10 @@ final class ProposalBatcher {
         List<Proposal> together = new ArrayList<>(waitingCommands);
         List<byte[]> commands = new ArrayList<>(waitingCommands);
         for (Proposal proposal : waiting) {
-            // A proposal that was answered while it waited, because the node stops, must not have an effect.
+            if (!fence.admits(proposal.fencingToken(), core.term())) {
+                proposal.answer(LEADERSHIP_ENDED);
+            }
+            // A proposal that was answered, as when the node stops, must not have an effect.
             int count = proposal.handOver() ? proposal.count() : 0;
             for (int i = 0; i < count; i++) {
                 together.add(proposal);

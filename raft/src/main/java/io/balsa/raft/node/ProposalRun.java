@@ -23,8 +23,8 @@ final class ProposalRun extends Proposal {
     private int end;
 
     /** @param commands not traced, and either all upkeep or none */
-    ProposalRun(List<ClientRequest.Propose> commands, Responses responses, RequestTable table) {
-        super(commands.get(0), bytesOf(commands), table);
+    ProposalRun(List<ClientRequest.Propose> commands, long fencingToken, Responses responses, RequestTable table) {
+        super(commands.get(0), fencingToken, bytesOf(commands), table);
         this.commands = commands;
         this.responses = responses;
         this.end = commands.size();
@@ -53,7 +53,8 @@ final class ProposalRun extends Proposal {
         }
         // This only frees the capacity, which the commands then take one by one.
         answer(new ClientResponse.Done());
-        RaftService separately = command -> table().admit(new Proposal((ClientRequest.Propose) command, table()), each);
+        RaftService separately =
+                command -> table().admit(new Proposal((ClientRequest.Propose) command, fencingToken(), table()), each);
         separately.submitAll(commands, responses);
     }
 
@@ -70,7 +71,8 @@ final class ProposalRun extends Proposal {
             }
             end = position;
         }
-        return new ProposalRun(commands.subList(position, commands.size()), responses.from(position), table());
+        return new ProposalRun(
+                commands.subList(position, commands.size()), fencingToken(), responses.from(position), table());
     }
 
     @Override

@@ -279,8 +279,8 @@ final class RaftDriver implements Task {
         batchUnderLoad();
         int work = stepMembership();
         int ticks = tick();
-        if (watch.isDeposed() && core.role() == Role.LEADER && !core.isInDoubt()) {
-            watch.stillLeads();
+        if (watch.isDeposed() && core.role() == Role.LEADER && !core.isInDoubt() && ownEntries.proposeNoOp()) {
+            watch.stillLeads(core.lastIndex());
         }
         work += stepReports();
         work += stepPeers();

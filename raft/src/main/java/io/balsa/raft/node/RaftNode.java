@@ -49,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -153,6 +154,10 @@ public final class RaftNode implements RaftService, AutoCloseable {
      */
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+        return submit(request, LeaderFence.NONE);
+    }
+
+    private CompletableFuture<ClientResponse> submit(ClientRequest request, long fencingToken) {
         if (request instanceof ClientRequest.Status && !life.hasStopped()) {
             return CompletableFuture.completedFuture(new ClientResponse.Status(status()));
         }
@@ -174,6 +179,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
         if (direct.isPresent()) {
             return CompletableFuture.completedFuture(direct.get());
         }
+        if (request instanceof ClientRequest.Propose command) {
+            return machinery.admission.admitProposal(command, fencingToken);
+        }
         return request instanceof ClientRequest.ChangeMembership || request instanceof ClientRequest.TransferLeadership
                 ? administer(request)
                 : machinery.admission.admit(request);
@@ -181,12 +189,41 @@ public final class RaftNode implements RaftService, AutoCloseable {
 
     @Override
     public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
+        return submitAll(commands, LeaderFence.NONE, responses);
+    }
+
+    private IntConsumer submitAll(List<ClientRequest.Propose> commands, long fencingToken, Responses responses) {
         if (!life.isRunning() || membership.isBarred() || machinery.health.screensCommands()) {
-            return RaftService.super.submitAll(commands, responses);
+            RaftService separately = command -> submit(command, fencingToken);
+            return separately.submitAll(commands, responses);
         }
-        machinery.admission.admitAll(commands, responses);
+        machinery.admission.admitAll(commands, fencingToken, responses);
         // Nothing here waits for a connection.
         return position -> {};
+    }
+
+    /**
+     * Sets the listener for this node's leaderships. Internal; applications call {@code RaftGroup.onLeadership}.
+     *
+     * @param listener gets the current fencing token and then each change, in order, on a thread of Raft; 0 stands for
+     *     no leadership. With a token it gets a service that appends commands during that leadership or never
+     */
+    public void followLeadership(ObjLongConsumer<RaftService> listener) {
+        machinery.fence.listen(token -> listener.accept(token == LeaderFence.NONE ? null : boundTo(token), token));
+    }
+
+    private RaftService boundTo(long fencingToken) {
+        return new RaftService() {
+            @Override
+            public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+                return RaftNode.this.submit(request, fencingToken);
+            }
+
+            @Override
+            public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
+                return RaftNode.this.submitAll(commands, fencingToken, responses);
+            }
+        };
     }
 
     /**

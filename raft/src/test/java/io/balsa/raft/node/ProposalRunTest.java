@@ -35,7 +35,7 @@ class ProposalRunTest {
     }
 
     private ProposalRun admit(int count) {
-        ProposalRun run = new ProposalRun(Collections.nCopies(count, COMMAND), receiver, table);
+        ProposalRun run = new ProposalRun(Collections.nCopies(count, COMMAND), LeaderFence.NONE, receiver, table);
         assertThat(table.tryAdmit(run, admitted -> {})).isTrue();
         return run;
     }
@@ -91,7 +91,8 @@ class ProposalRunTest {
     @Test
     void eachCommandOfARunCountsForTheLimit() {
         assertThat(admit(3)).isNotDone();
-        assertThat(table.tryAdmit(new ProposalRun(Collections.nCopies(3, COMMAND), receiver, table), run -> {}))
+        assertThat(table.tryAdmit(
+                        new ProposalRun(Collections.nCopies(3, COMMAND), LeaderFence.NONE, receiver, table), run -> {}))
                 .isFalse();
         assertThat(admit(2)).isNotDone();
     }
@@ -105,7 +106,8 @@ class ProposalRunTest {
         SteppedNode node = leader();
         ClientRequest.Propose tooLarge = new ClientRequest.Propose(new byte[RaftOptions.DEFAULT.maxCommandBytes() + 1]);
         ClientRequest.Propose upkeep = new ClientRequest.Propose(new byte[10], true);
-        node.parts.admission.admitAll(List.of(COMMAND, COMMAND, tooLarge, COMMAND, upkeep, COMMAND), receiver);
+        node.parts.admission.admitAll(
+                List.of(COMMAND, COMMAND, tooLarge, COMMAND, upkeep, COMMAND), LeaderFence.NONE, receiver);
         node.pass(2 * CoreOptions.USUAL_GATHERING_MILLIS);
 
         assertThat(outcomes()).containsExactly("Applied", "Applied", "Invalid", "Applied", "Applied", "Applied");
@@ -119,7 +121,7 @@ class ProposalRunTest {
     void theCoreTakesTheBeginningOfARunThatExceedsItsLimit() {
         SteppedNode node = leader();
         ClientRequest.Propose large = new ClientRequest.Propose(new byte[1 << 20]);
-        node.parts.admission.admitAll(Collections.nCopies(9, large), receiver);
+        node.parts.admission.admitAll(Collections.nCopies(9, large), LeaderFence.NONE, receiver);
         node.pass(2 * CoreOptions.USUAL_GATHERING_MILLIS);
 
         assertThat(String.join(" ", outcomes())).matches("(Applied )+(Busy ?)+");

@@ -3,10 +3,12 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.ReleasedServer;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,7 +104,34 @@ class GroupsDuringUpgradeIT {
             count(groups, COMMANDS);
             lead(groups, "n3");
             count(groups, 2 * COMMANDS);
+            proposeAsLeader(groups.get(0));
         }
+    }
+
+    /** The released host commits a command that is bound to a leadership, and never gets one from a former leader. */
+    private static void proposeAsLeader(RaftGroup<Counter> group) {
+        AtomicLong token = new AtomicLong();
+        group.onLeadership(new LeadershipListener() {
+            @Override
+            public void started(long fencingToken) {
+                token.set(fencingToken);
+            }
+
+            @Override
+            public void stopped() {}
+        });
+        await().until(() -> {
+            lead(List.of(group), "n1");
+            return group.proposeAsLeader(token.get(), new byte[] {1})
+                    .handle((result, failure) -> failure == null)
+                    .join();
+        });
+        long former = token.get();
+        lead(List.of(group), "n3");
+        assertThat(group.proposeAsLeader(former, new byte[] {1}))
+                .failsWithin(TestTimeouts.DEFAULT)
+                .withThrowableThat()
+                .withCauseInstanceOf(NotAppliedException.class);
     }
 
     private RaftGroups open(String id) {

@@ -22,12 +22,15 @@ class LeaderListenersRaceTest extends RaceTest {
         LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, new Activities());
         Recording heard = new Recording();
         threads.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, TERM, Optional.of(SELF))));
-        threads.execute(() -> listeners.termApplied(TERM, TOKEN));
+        threads.execute(() -> listeners.leadershipChanged(TOKEN));
         listeners.addForLeadership(heard);
         threads.join();
         check(heard.tokens.equals(List.of(TOKEN)), "A listener hears of a leadership once.");
 
-        threads.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.FOLLOWER, TERM + 1, Optional.empty())));
+        threads.execute(() -> {
+            listeners.leadershipChanged(0);
+            listeners.onRoleChange(new Ready.RoleChange(Role.FOLLOWER, TERM + 1, Optional.empty()));
+        });
         listeners.end();
         threads.join();
         check(heard.tokens.equals(List.of(TOKEN, 0L)), "A listener hears of the end of a leadership once.");

@@ -13,6 +13,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -460,6 +461,9 @@ final class SimulatedNode {
             SimulatedHardStateStorage hardState = new SimulatedHardStateStorage(
                     disk, this, state -> cluster.ledger().saved(SimulatedNode.this, state));
             SplittableRandom dutyRandom = world.random("duties " + name);
+            TaskRunner duties =
+                    duty -> stallingClock.watch(duty, new VirtualDuty(world, this, duty, dutyRandom.split()));
+            EmbeddingMachine application = machine.machine() instanceof EmbeddingMachine embedding ? embedding : null;
             node = RaftNode.builder(id)
                     .clusterId("simulation")
                     .initialConfiguration(cluster.lists().listFor(SimulatedNode.this, joins))
@@ -477,8 +481,7 @@ final class SimulatedNode {
                     .becomeNewDisk(() -> world.after(MICRO, SimulatedNode.this::comeBack))
                     .options(cluster.raftOptions(random.nextLong(), electionTimeout))
                     .daemon(true)
-                    .dutyRunner(
-                            duty -> stallingClock.watch(duty, new VirtualDuty(world, this, duty, dutyRandom.split())))
+                    .dutyRunner(application == null ? duties : application.beside(duties))
                     .executor(task -> world.after(MICRO, () -> {
                         if (!gone) {
                             task.run();
@@ -497,6 +500,9 @@ final class SimulatedNode {
             running = Optional.of(this);
             cluster.ledger().started(SimulatedNode.this, node.status());
             CompletableFuture<?> unused = node.halted().whenComplete((done, cause) -> halted(cause));
+            if (application != null) {
+                application.embed(SimulatedNode.this, node, this::isGone);
+            }
             begun = true;
             node.start();
         }

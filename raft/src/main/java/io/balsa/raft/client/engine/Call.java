@@ -106,6 +106,14 @@ public abstract class Call<T> extends ChargedCall {
         return null;
     }
 
+    /** The leadership whose member gets all attempts; null if any server may. */
+    LeadershipBinding binding() {
+        return null;
+    }
+
+    /** Called when a call that can't be retried has had no response for the timeout of an attempt. */
+    void onSilence() {}
+
     /** Whether the call has a shortcut that has not failed or timed out. */
     final boolean isOnShortcut() {
         return failures == null && shortcut() != null;
@@ -229,7 +237,9 @@ public abstract class Call<T> extends ChargedCall {
         if (ended) {
             return;
         }
-        if (isOnShortcut()) {
+        if (binding() != null) {
+            attempt(binding().address);
+        } else if (isOnShortcut()) {
             attempt(shortcut());
         } else if (kind() != CallRoom.Kind.COMMAND
                 || !needsLeader()
@@ -319,7 +329,7 @@ public abstract class Call<T> extends ChargedCall {
         }
         RaftService service;
         try {
-            service = dispatcher.endpoints().service(address);
+            service = binding() == null ? dispatcher.endpoints().service(address) : binding().service;
         } catch (RuntimeException noService) {
             responded(current, address, new ClientResponse.Unavailable(String.valueOf(noService.getMessage())));
             return;
@@ -459,7 +469,9 @@ public abstract class Call<T> extends ChargedCall {
     }
 
     private void retry(String address, ClientResponse response, boolean wasReplaced) {
-        if (response instanceof ClientResponse.NotLeader notLeader) {
+        if (binding() != null) {
+            backOff(() -> attempt(address));
+        } else if (response instanceof ClientResponse.NotLeader notLeader) {
             dispatcher.endpoints().notLeader(address);
             redirect(address, notLeader.leader());
         } else if (response instanceof ClientResponse.Busy) {
@@ -576,6 +588,7 @@ public abstract class Call<T> extends ChargedCall {
     final void onAttemptTimeout() {
         if (hasEffect() && !isRepeatable()) {
             takeBackIfUnsent();
+            onSilence();
             return;
         }
         String problem = linkProblem();

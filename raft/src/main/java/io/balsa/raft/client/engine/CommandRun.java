@@ -62,8 +62,8 @@ final class CommandRun implements Responses {
         this.service = service;
     }
 
-    boolean takesMoreFor(String server) {
-        return attempts.size() < MAX_COMMANDS && address.equals(server);
+    boolean takesMoreFor(String server, RaftService ofServer) {
+        return attempts.size() < MAX_COMMANDS && address.equals(server) && service.equals(ofServer);
     }
 
     Attempt add(Call<?> call, int number, ClientRequest.Propose request) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Numbers the commands of a session, limits those in flight, queues the others, and keeps all of them {@linkplain CommandOrder in order}.
@@ -208,12 +209,23 @@ public final class CommandWindow {
      * @param reason for the messages of those in flight
      */
     public void end(String reason) {
-        List<WindowCall> calls =
-                slots.stream().map(slot -> slot.call).filter(Objects::nonNull).toList();
+        List<WindowCall> calls = calls().toList();
         calls.forEach(Call::forbidAttempts);
         overtaking.clear(Entrant::evicted);
         ordered.clear(Entrant::evicted);
         calls.forEach(call -> call.abandon(reason));
+    }
+
+    /** Fails the commands whose leadership has ended, unless their member has them and will respond. */
+    void failLapsed() {
+        List<WindowCall> lapsed = calls().filter(call -> call.entrant.hasLapsed() && !call.isInFlight())
+                .toList();
+        lapsed.forEach(Call::forbidAttempts);
+        lapsed.forEach(WindowCall::lapse);
+    }
+
+    private Stream<WindowCall> calls() {
+        return slots.stream().map(slot -> slot.call).filter(Objects::nonNull);
     }
 
     boolean hasSession() {

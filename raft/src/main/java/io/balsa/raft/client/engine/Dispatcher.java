@@ -267,7 +267,7 @@ public final class Dispatcher {
 
     /** The run to which the next command for a server is added. */
     CommandRun runTo(String address, RaftService service) {
-        while (run != null && !run.takesMoreFor(address)) {
+        while (run != null && !run.takesMoreFor(address, service)) {
             sendRun();
         }
         if (run == null) {

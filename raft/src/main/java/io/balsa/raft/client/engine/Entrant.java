@@ -52,6 +52,21 @@ public abstract class Entrant extends CallQueue.Entry {
         return true;
     }
 
+    /** The only leadership in which it may enter the log; null for any. */
+    LeadershipBinding binding() {
+        return null;
+    }
+
+    /** Whether it is bound to a leadership that has ended. */
+    final boolean hasLapsed() {
+        return binding() != null && binding().hasEnded();
+    }
+
+    /** Whether a later command waits that is not bound to the same leadership. */
+    boolean holdsUpOthers() {
+        return false;
+    }
+
     protected abstract Rank rank();
 
     protected abstract boolean hasSmallResult();

@@ -21,11 +21,13 @@ final class GroupCommand extends Entrant {
     boolean isCompleted;
 
     private final GroupProposer proposer;
+    private final LeadershipBinding binding;
     private final long timeoutNanos;
     private boolean hasLostSession;
 
-    GroupCommand(GroupProposer proposer, byte[] bytes, long sinceNanos, long timeoutNanos) {
+    GroupCommand(GroupProposer proposer, LeadershipBinding binding, byte[] bytes, long sinceNanos, long timeoutNanos) {
         this.proposer = proposer;
+        this.binding = binding;
         this.bytes = bytes;
         this.sinceNanos = sinceNanos;
         this.timeoutNanos = Math.max(0, timeoutNanos);
@@ -33,6 +35,16 @@ final class GroupCommand extends Entrant {
 
     long restNanos(long nowNanos) {
         return timeoutNanos - (nowNanos - sinceNanos);
+    }
+
+    @Override
+    LeadershipBinding binding() {
+        return binding;
+    }
+
+    @Override
+    boolean holdsUpOthers() {
+        return proposer.isFollowedByOthers(this);
     }
 
     @Override

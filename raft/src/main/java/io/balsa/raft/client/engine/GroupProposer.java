@@ -7,10 +7,13 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.port.RaftService;
 import io.balsa.raft.sessions.SessionCommand;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +49,13 @@ public final class GroupProposer {
 
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private long lastNumber;
+
+    /** The current leadership of the member; null if it has none. */
+    private volatile LeadershipBinding leadership;
+
+    // The binding of the last command, and the number of the first of the latest commands that all have it.
+    private LeadershipBinding lastBinding;
+    private long lastBindingSince;
 
     /** A moving average, which predicts the size of the next results. */
     private long resultBytes;
@@ -99,7 +109,33 @@ public final class GroupProposer {
 
     /** Proposes a command, whose bytes must not change any more. */
     public CompletableFuture<byte[]> propose(byte[] bytes, long timeoutNanos) {
-        GroupCommand command = new GroupCommand(this, bytes, dispatcher.nanoTime(), timeoutNanos);
+        return propose(null, bytes, timeoutNanos);
+    }
+
+    /** Like {@link #propose}, for a command that may enter the log only during the leadership with this token. */
+    public CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] bytes, long timeoutNanos) {
+        LeadershipBinding current = leadership;
+        boolean isCurrent = current != null && current.fencingToken == fencingToken;
+        return propose(isCurrent ? current : LeadershipBinding.ended(fencingToken), bytes, timeoutNanos);
+    }
+
+    /**
+     * Notes that a leadership of the member has begun or ended. The calls must not overlap.
+     *
+     * @param service see {@code RaftNode.followLeadership}
+     * @param fencingToken 0 if the member does not lead
+     */
+    public void leadershipChanged(RaftService service, long fencingToken) {
+        LeadershipBinding ended = leadership;
+        leadership = fencingToken == 0 ? null : new LeadershipBinding(fencingToken, member.orElseThrow(), service);
+        if (ended != null) {
+            ended.end();
+            dispatcher.loop().execute(this::failLapsed);
+        }
+    }
+
+    private CompletableFuture<byte[]> propose(LeadershipBinding binding, byte[] bytes, long timeoutNanos) {
+        GroupCommand command = new GroupCommand(this, binding, bytes, dispatcher.nanoTime(), timeoutNanos);
         if (!capacity.enter(bytes.length)) {
             complete(
                     command,
@@ -139,12 +175,40 @@ public final class GroupProposer {
         String whyRejected = dispatcher.whyClosed() == null ? whyDraining : dispatcher.whyClosed();
         if (whyRejected != null) {
             complete(command, null, notApplied(whyRejected));
-        } else if (waiting.isEmpty() && fits(command)) {
+            return;
+        }
+        if (command.hasLapsed()) {
+            reject(command);
+            return;
+        }
+        if (!Objects.equals(command.binding(), lastBinding)) {
+            lastBinding = command.binding();
+            lastBindingSince = command.number;
+        }
+        if (waiting.isEmpty() && fits(command)) {
             send(command);
         } else {
             enqueue(command);
             sendWaiting();
         }
+    }
+
+    private void reject(GroupCommand lapsed) {
+        complete(lapsed, null, notApplied(lapsed.binding().whyEnded()));
+    }
+
+    /** These commands must not wait for a leader, since the application may be waiting for them in order to stop. */
+    private void failLapsed() {
+        List<GroupCommand> lapsed = waiting.stream().filter(Entrant::hasLapsed).toList();
+        for (GroupCommand command : lapsed) {
+            waiting.remove(command);
+            command.cancelAlarm.run();
+        }
+        if (session != null) {
+            session.window.failLapsed();
+        }
+        lapsed.forEach(this::reject);
+        sendWaiting();
     }
 
     private void enqueue(GroupCommand command) {
@@ -301,6 +365,11 @@ public final class GroupProposer {
                 || (member.isPresent() && member.equals(dispatcher.endpoints().leader()));
     }
 
+    /** Whether a later command has another binding. */
+    boolean isFollowedByOthers(GroupCommand command) {
+        return lastBindingSince > command.number;
+    }
+
     void applied(GroupCommand command, long index, byte[] result) {
         resultBytes += (result.length - resultBytes) / AVERAGED_RESULTS;
         onApplied.accept(index);
@@ -321,7 +390,11 @@ public final class GroupProposer {
     /** Moves a command that was certainly not applied to the next session. */
     void retry(GroupCommand command) {
         command.session.inFlight--;
-        enqueue(command);
+        if (command.hasLapsed()) {
+            reject(command);
+        } else {
+            enqueue(command);
+        }
         sendWaiting();
     }
 
@@ -341,7 +414,7 @@ public final class GroupProposer {
         });
     }
 
-    private static RequestException notApplied(String reason) {
+    static RequestException notApplied(String reason) {
         return Dispatcher.because(new NotAppliedException("the command was not applied: " + reason), reason);
     }
 }

@@ -113,7 +113,34 @@ final class WindowCall extends Call<ClientResponse.Applied> {
 
     @Override
     Optional<RequestException> rejectionOf(ClientResponse response) {
-        return givesUp ? Optional.of(new BusyException(BLOCKED)) : super.rejectionOf(response);
+        Optional<RequestException> rejection =
+                givesUp ? Optional.of(new BusyException(BLOCKED)) : super.rejectionOf(response);
+        return rejection.isEmpty() && entrant.hasLapsed()
+                ? Optional.of(GroupProposer.notApplied(binding().whyEnded()))
+                : rejection;
+    }
+
+    @Override
+    LeadershipBinding binding() {
+        return entrant.binding();
+    }
+
+    /** Ends a command that {@linkplain Entrant#hasLapsed has lapsed}. Only an attempt in flight can still be applied. */
+    void lapse() {
+        String why = binding().whyEnded();
+        if (isInFlight()) {
+            abandon(why + ", and this member does not know yet whether the command was committed");
+        } else {
+            super.rejected(why, GroupProposer.notApplied(why));
+        }
+    }
+
+    /** A former leader that hangs or was removed never learns the outcome, while other commands can go elsewhere. */
+    @Override
+    void onSilence() {
+        if (!hasEnded() && entrant.hasLapsed() && entrant.holdsUpOthers()) {
+            lapse();
+        }
     }
 
     /** Whether it is certainly not applied, and would probably time out at a busy leader, with an unknown outcome. */
@@ -130,9 +157,10 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         super.rejected(why, Dispatcher.because(new BusyException("the command was not applied: " + why), why));
     }
 
+    /** A bound command has one attempt in flight, since its member is in this process and loses none. */
     @Override
     boolean isRepeatable() {
-        return window.hasSession();
+        return window.hasSession() && binding() == null;
     }
 
     @Override
@@ -208,7 +236,9 @@ final class WindowCall extends Call<ClientResponse.Applied> {
 
     @Override
     void onTimeout() {
-        if (outlastsTimeout()) {
+        if (entrant.hasLapsed()) {
+            lapse();
+        } else if (outlastsTimeout()) {
             takeBackIfUnsent();
         }
         if (hasEnded()) {

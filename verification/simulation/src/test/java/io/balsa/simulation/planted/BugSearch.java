@@ -8,6 +8,7 @@ import io.balsa.simulation.SimulatedGroupRestores;
 import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
+import io.balsa.simulation.SimulatedLeaderCommands;
 import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedReads;
 import io.balsa.simulation.SimulatedRestores;
@@ -45,6 +46,7 @@ final class BugSearch {
             case FAILOVERS -> SimulatedFailovers.run(seed);
             case RESTORES -> SimulatedRestores.run(seed);
             case STORES -> SimulatedStores.run(seed, faults);
+            case LEADER_COMMANDS -> new SimulatedLeaderCommands(faults).run(seed);
             case PARTITIONS -> SimulatedPartitions.run(seed);
             case MEMBER_LISTS -> SimulatedMemberLists.run(seed);
             case IDLE_GROUPS -> SimulatedIdleGroups.run(seed, true);

@@ -39,6 +39,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         READS,
         FAILOVERS,
         STORES,
+        LEADER_COMMANDS,
         PARTITIONS,
         GROUPS,
         GROUP_RESTORES,
@@ -63,6 +64,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("store ")) {
             return Scenario.STORES;
+        }
+        if (name.startsWith("bound command ")) {
+            return Scenario.LEADER_COMMANDS;
         }
         if (name.startsWith("growing cluster ")) {
             return Scenario.GROWTH;

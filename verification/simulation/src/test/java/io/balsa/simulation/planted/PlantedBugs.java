@@ -46,6 +46,7 @@ public final class PlantedBugs {
             "locks",
             "transactions",
             "sessions",
+            "leader-commands",
             "admission",
             "links",
             "partitions");

@@ -92,6 +92,8 @@ class BenchmarksTest {
             calls.RoundTripBenchmark.oneCaller      | call=READ,REMOTE_GET member=FOLLOWER consistency=LINEARIZABLE roundTripMillis=2 | max
             parts.ElectionBenchmark                 |                                                          |
             parts.FailoverBenchmark                 |                                                          |
+            parts.GroupGapBenchmark.kill            | library=balsa-group                                      | gap
+            parts.GroupGapBenchmark.stop            | library=sofa-jraft                                       | gap
             cap.ConvergenceBenchmark                | instances=100                                            | sentMegabytes
             cap.CapWriteBenchmark                   |                                                          |
             cap.RateLimitBenchmark                  |                                                          |
@@ -102,6 +104,7 @@ class BenchmarksTest {
             keyvalue.KeyWatchersBenchmark           | backend=NATIVE watchers=100 clients=2                    |
             lock.LockBenchmark                      | backend=NATIVE outstanding=16                            | max
             lock.ContendedLockBenchmark             | backend=NATIVE clients=4                                 | max leastShare mostShare longestWait
+            lock.LockGapBenchmark.stop              | backend=NATIVE                                           | gap
             lock.RenewalBenchmark                   | backend=NATIVE outstanding=16                            |
             discovery.DiscoverBenchmark             | backend=NATIVE outstanding=16 request=REGISTER           | max
             discovery.WatchersBenchmark             | backend=NATIVE watchers=100 clients=2                    |
@@ -132,7 +135,10 @@ class BenchmarksTest {
                 .addProfiler(LatencyProfiler.class)
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT);
-        if (benchmark.matches("(calls|cluster|keyvalue|lock)\\..*")) {
+        if (benchmark.contains("Gap")) {
+            // The second failover needs the restarted member.
+            options.measurementIterations(2);
+        } else if (benchmark.matches("(calls|cluster|keyvalue|lock)\\..*")) {
             // Not for a fixed time, which a busy machine may need for a single operation.
             options.mode(Mode.SingleShotTime).measurementBatchSize(100);
         }

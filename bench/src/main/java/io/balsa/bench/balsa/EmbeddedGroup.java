@@ -64,7 +64,7 @@ public final class EmbeddedGroup implements ReplicationGroup {
         }
     }
 
-    private static RaftGroup.Builder<Counter> describe(Setting setting, List<Integer> ports, String id) {
+    static RaftGroup.Builder<Counter> describe(Setting setting, List<Integer> ports, String id) {
         RaftGroup.Builder<Counter> member = RaftGroup.builder(id).state(Counter::new);
         for (int i = 0; i < ports.size(); i++) {
             member.member("n" + (i + 1), "127.0.0.1:" + ports.get(i));

@@ -2,10 +2,12 @@ package io.balsa.bench.cluster;
 
 import io.balsa.bench.ServerProfilers;
 import io.balsa.bench.lock.ServerProcesses;
+import io.balsa.bench.replication.MemberRole;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientResponse;
@@ -215,16 +217,35 @@ public final class ServerCluster implements AutoCloseable {
      * @throws IllegalStateException if the leader stays
      */
     public static void transferLeadership(String addresses) {
-        try (RaftClient client = RaftClient.builder()
-                .addresses(List.of(addresses.split(",", -1)))
-                .connector(address ->
-                        new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
-                .build()) {
+        try (RaftClient client = client(addresses)) {
             ClientResponse.Administered outcome =
                     client.transferLeadership(Optional.empty(), REQUEST_TIMEOUT).join();
             if (!(outcome instanceof ClientResponse.Done)) {
                 throw new IllegalStateException("the leader of " + addresses + " stays: " + outcome);
             }
+        }
+    }
+
+    private static RaftClient client(String addresses) {
+        return RaftClient.builder()
+                .addresses(List.of(addresses.split(",", -1)))
+                .connector(address ->
+                        new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
+                .build();
+    }
+
+    public ServerProcesses processes() {
+        return servers;
+    }
+
+    /** Asks one of the {@link #processes}, without TLS. */
+    public MemberRole roleOf(int server) {
+        String address = HOST + ":" + members.get(server).clientPort();
+        try (RaftClient client = client(address)) {
+            return client.status(address, Duration.ofSeconds(1))
+                    .thenApply(status -> MemberRole.of(status.leader().isPresent(), status.role() == Role.LEADER))
+                    .exceptionally(failure -> MemberRole.NOT_READY)
+                    .join();
         }
     }
 

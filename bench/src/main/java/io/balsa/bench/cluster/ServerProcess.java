@@ -1,6 +1,7 @@
 package io.balsa.bench.cluster;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,17 +11,19 @@ import java.util.stream.Stream;
 
 /**
  * A server that runs as a process of its own and never outlives this JVM, even if that is killed. A shell waits for the end of its
- * input, which this JVM holds open, and then kills the server.
+ * input, which this JVM holds open, and then kills the server. A line of input names another signal to send.
  */
 public final class ServerProcess implements AutoCloseable {
-    private static final String SHELL = "\"$@\" & read -r unused; kill -KILL $!; wait";
+    private static final String SHELL = "\"$@\" & read -r signal; kill -s \"${signal:-KILL}\" $!; wait";
     private static final long END_SECONDS = 30;
 
     private final Process shell;
+    private final List<String> command;
     private final Path log;
 
-    private ServerProcess(Process shell, Path log) {
+    private ServerProcess(Process shell, List<String> command, Path log) {
         this.shell = shell;
+        this.command = command;
         this.log = log;
     }
 
@@ -37,6 +40,7 @@ public final class ServerProcess implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start(),
+                command,
                 log);
     }
 
@@ -57,12 +61,25 @@ public final class ServerProcess implements AutoCloseable {
         return Files.readString(log);
     }
 
+    /** Sends a signal such as {@code TERM}, and waits until the server has exited. */
+    public void stop(String signal) throws IOException {
+        shell.getOutputStream().write((signal + "\n").getBytes(StandardCharsets.US_ASCII));
+        close();
+    }
+
+    /** Runs the same command again. */
+    public ServerProcess restart() throws IOException {
+        return start(command, log);
+    }
+
     /** Kills it and waits until it has ended; what it held is durable, or worth nothing. */
     @Override
     public void close() throws IOException {
         try {
             shell.getOutputStream().close();
             if (!shell.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
+                // It may have ignored the signal of stop().
+                processes().forEach(ProcessHandle::destroyForcibly);
                 throw new IllegalStateException("the server of " + log + " does not end");
             }
         } catch (InterruptedException e) {

@@ -58,7 +58,7 @@ public final class BenchCommand implements Callable<Integer> {
                 names = "--preset",
                 paramLabel = "NAME",
                 description =
-                        "comparison (the default), one-caller, reads, round-trips, peers, latency, groups or components.")
+                        "comparison (the default), one-caller, reads, round-trips, peers, latency, groups, failover or components.")
         private String preset;
 
         @Option(names = "--quick", description = "Raft beside the strongest peers, in short trials.")

@@ -210,7 +210,9 @@ final class Harness {
             for (Trial trial : heats.get(i).trials()) {
                 boolean isShort = options.warmUp == null && inherited(heats, i).contains(trial.setup());
                 double warmUp = trial.isLoad() ? expectedWarmUp(trial) / (isShort ? 3 : 1) : 6;
-                seconds += trial.isMissing() ? 0 : 5.5 + measured + warmUp;
+                // A series of failovers warms up about five JVMs.
+                double restarts = trial.isFailover() ? 5 * options.warmUpOf(trial) : 0;
+                seconds += trial.isMissing() ? 0 : 5.5 + measured + warmUp + restarts;
             }
         }
         return (long) Math.ceil(seconds / 60);
@@ -242,6 +244,12 @@ final class Harness {
                 .collect(Collectors.joining(" or "));
     }
 
+    private int failoversOf(Trial trial) {
+        return options.jmh()
+                .getMeasurementIterations()
+                .orElse(trial.benchmark().getMeasurementIterations().get());
+    }
+
     private void measure(List<Heat> open, String command) throws IOException {
         if (open.isEmpty()) {
             return;
@@ -253,7 +261,7 @@ final class Harness {
                 "Run",
                 String.format(
                         Locale.ROOT,
-                        "`%s` on %s. Rounds: %s. Warm-up under load: %s s%s. Iterations: %d of %s, %s.",
+                        "`%s` on %s. Rounds: %s. Warm-up under load: %s s%s. Iterations: %s, %s.",
                         command,
                         LocalDate.now(ZoneId.systemDefault()),
                         valuesOf(options::roundsOf),
@@ -261,8 +269,9 @@ final class Harness {
                         trials.stream().anyMatch(trial -> trial.isLoad() && trial.warmsUpTwice())
                                 ? ", and up to half as long again at a low or fixed load"
                                 : "",
-                        Forks.iterations(options, inTurns),
-                        Forks.iterationTime(options, inTurns),
+                        trials.stream().allMatch(Trial::isFailover)
+                                ? valuesOf(this::failoversOf) + " failovers"
+                                : Forks.iterations(options, inTurns) + " of " + Forks.iterationTime(options, inTurns),
                         inTurns ? "in turns with the other products of a row" : "each trial alone"));
         for (int i = 0; i < open.size(); i++) {
             Heat heat = open.get(i);

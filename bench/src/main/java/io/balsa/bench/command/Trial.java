@@ -1,5 +1,6 @@
 package io.balsa.bench.command;
 
+import io.balsa.bench.GapBenchmark;
 import io.balsa.bench.LoadBenchmark;
 import io.balsa.bench.Products;
 import io.balsa.bench.lock.Backend;
@@ -49,6 +50,11 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
 
     boolean isSingleShot() {
         return benchmark.getMode() == Mode.SingleShotTime;
+    }
+
+    /** Only a {@link GapBenchmark} has this parameter. */
+    boolean isFailover() {
+        return parameters.containsKey("writers");
     }
 
     /** Only a {@link LoadBenchmark} has this parameter. */

@@ -40,7 +40,7 @@ public abstract class RegistryBenchmark extends LoadBenchmark {
                                 RedisURI.create(servers.address()),
                                 RedisDiscoveryOptions.defaults().withTtl(TTL).withRequestTimeout(REQUEST_TIMEOUT),
                                 DiscoveryOptions.defaults());
-                    case CONSUL ->
+                    case CONSUL, DEFAULT_CONSUL ->
                         ConsulDiscovery.connect(
                                 servers.address(),
                                 ConsulDiscoveryOptions.defaults().withTtl(TTL).withRequestTimeout(REQUEST_TIMEOUT),

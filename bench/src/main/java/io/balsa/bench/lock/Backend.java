@@ -17,8 +17,11 @@ public enum Backend {
     REDIS(RedisLockService.PROGRAM, "One server with appendfsync always, through Lettuce."),
     THREE_REDIS(
             RedisLockService.PROGRAM, "A server with appendfsync always, and two replicas that it does not wait for."),
-    ZOOKEEPER("", "Three servers with forceSync; Curator connects to the leader."),
-    CONSUL(ConsulLockService.PROGRAM, "Three servers with raft_multiplier=1; clients use the leader's agent."),
+    ZOOKEEPER("", "Three servers with forceSync; Curator connects to the leader, or for a failover to any server."),
+    CONSUL(
+            ConsulLockService.PROGRAM,
+            "Three servers with raft_multiplier=1; clients use the leader's agent, or for a failover a follower's."),
+    DEFAULT_CONSUL(ConsulLockService.PROGRAM, "Three servers with the default raft_multiplier=5."),
     /** Only for key-values. */
     ETCD(EtcdService.PROGRAM, "Three members with default settings; gRPC to the leader.");
 
@@ -45,7 +48,8 @@ public enum Backend {
             case REDIS -> RedisLockService.start(directory, 0);
             case THREE_REDIS -> RedisLockService.start(directory, 2);
             case ZOOKEEPER -> ZooKeeperLockService.start(directory);
-            case CONSUL -> ConsulLockService.start(directory);
+            case CONSUL -> ConsulLockService.start(directory, 1);
+            case DEFAULT_CONSUL -> ConsulLockService.start(directory, 5);
             case ETCD -> EtcdService.start(directory);
         };
     }

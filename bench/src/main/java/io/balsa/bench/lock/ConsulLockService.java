@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.replication.MemberRole;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.consul.ConsulLock;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Locks of three Consul servers, with the program that is installed on this machine. */
 final class ConsulLockService implements LockService {
@@ -34,18 +36,19 @@ final class ConsulLockService implements LockService {
         this.ports = ports;
     }
 
-    static ConsulLockService start(Path directory) throws IOException, InterruptedException {
+    /** @param raftMultiplier scales the timeouts of Raft: 5 by default, and 1 in Consul's guide for production */
+    static ConsulLockService start(Path directory, int raftMultiplier) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
         ConsulLockService service = new ConsulLockService(LocalPorts.free(3 * SERVERS));
         for (int i = 0; i < SERVERS; i++) {
-            service.start(i, program, directory.resolve("server" + (i + 1)));
+            service.start(i, program, directory.resolve("server" + (i + 1)), raftMultiplier);
         }
         service.processes.await("a leader of Consul", service::hasLeader);
         service.processes.await("a write at Consul", service::takesWrites);
         return service;
     }
 
-    private void start(int index, Path program, Path data) throws IOException {
+    private void start(int index, Path program, Path data, int raftMultiplier) throws IOException {
         Files.createDirectories(data);
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
@@ -65,7 +68,11 @@ final class ConsulLockService implements LockService {
                 "-log-level=warn",
                 "-hcl=disable_update_check = true",
                 "-hcl=connect { enabled = false }",
-                "-hcl=performance { raft_multiplier = 1 }",
+                "-hcl=performance { raft_multiplier = " + raftMultiplier + " }",
+                // TERM then does what "consul leave" does. By default, a server would just exit.
+                "-hcl=leave_on_terminate = true",
+                // This only shortens the wait until a restarted server has its vote again.
+                "-hcl=autopilot { server_stabilization_time = \"1s\" }",
                 "-hcl=limits { http_max_conns_per_client = " + MAX_CONNECTIONS + " }"));
         for (int i = 0; i < SERVERS; i++) {
             command.add("-retry-join=" + HOST + ":" + gossipPort(i));
@@ -102,6 +109,27 @@ final class ConsulLockService implements LockService {
         return ServerProbe.ask(httpPort(leader), "PUT /v1/kv/serves HTTP/1.0\r\nContent-Length: 0\r\n\r\n")
                 .trim()
                 .endsWith("true");
+    }
+
+    @Override
+    public ServerProcesses processes() {
+        return processes;
+    }
+
+    @Override
+    public MemberRole roleOf(int server) {
+        String response = ServerProbe.ask(httpPort(server), "GET /v1/operator/raft/configuration HTTP/1.0\r\n\r\n");
+        String self = Stream.of(response.split("}", -1))
+                .filter(entry -> entry.contains('"' + HOST + ":" + peerPort(server) + '"'))
+                .findFirst()
+                .orElse("");
+        return MemberRole.of(self.contains("\"Voter\":true"), self.contains("\"Leader\":true"));
+    }
+
+    /** A follower stands for the application's local agent: it forwards requests, and holds them during an election. */
+    @Override
+    public DistributedLock openForFailover(int currentLeader) {
+        return ConsulLock.connect(HOST + ":" + httpPort((currentLeader + 1) % SERVERS));
     }
 
     @Override

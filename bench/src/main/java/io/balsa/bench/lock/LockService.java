@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.replication.MemberRole;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.statemachine.session.Session;
@@ -20,6 +21,25 @@ public interface LockService extends Closeable {
      * @param outstanding how many of its requests are to be under way at once at most
      */
     DistributedLock open(int outstanding, LockOptions options) throws IOException;
+
+    /** The processes of a service whose failover can be measured. */
+    default ServerProcesses processes() {
+        throw noFailover();
+    }
+
+    /** Asks one of the {@link #processes}. */
+    default MemberRole roleOf(int server) {
+        throw noFailover();
+    }
+
+    /** Opens a client that does not depend on the server that leads now. */
+    default DistributedLock openForFailover(int leader) throws IOException {
+        throw noFailover();
+    }
+
+    private static UnsupportedOperationException noFailover() {
+        return new UnsupportedOperationException("a failover needs the servers of Balsa, ZooKeeper or Consul");
+    }
 
     /** Opens a session at Balsa's nodes, which is closed with them. */
     default Session session() throws IOException {

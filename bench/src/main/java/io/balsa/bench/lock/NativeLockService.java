@@ -2,6 +2,7 @@ package io.balsa.bench.lock;
 
 import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.cluster.ServerCluster;
+import io.balsa.bench.replication.MemberRole;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
@@ -85,6 +86,21 @@ public final class NativeLockService implements LockService {
     @Override
     public DistributedLock open(int outstanding, LockOptions options) throws IOException {
         return NativeLock.on(session(), options);
+    }
+
+    @Override
+    public ServerProcesses processes() {
+        return servers == null ? LockService.super.processes() : servers.processes();
+    }
+
+    @Override
+    public MemberRole roleOf(int server) {
+        return servers.roleOf(server);
+    }
+
+    @Override
+    public DistributedLock openForFailover(int leader) throws IOException {
+        return NativeLock.on(session());
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /** Sends a request in a server's own protocol, to learn whether it serves already. */
-final class ServerProbe {
+public final class ServerProbe {
     private static final int LIMIT_MILLIS = (int) TimeUnit.SECONDS.toMillis(10);
 
     private ServerProbe() {}
@@ -19,7 +19,7 @@ final class ServerProbe {
      * @param question after whose answer the server ends the connection
      * @return the answer; empty if the server gave none
      */
-    static String ask(int port, String question) {
+    public static String ask(int port, String question) {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(LIMIT_MILLIS);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), LIMIT_MILLIS);

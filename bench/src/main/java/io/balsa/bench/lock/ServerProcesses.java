@@ -5,8 +5,7 @@ import io.balsa.bench.peer.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -15,12 +14,13 @@ import java.util.function.BooleanSupplier;
 public final class ServerProcesses implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
-    private final Deque<ServerProcess> processes = new ArrayDeque<>();
+    private final List<ServerProcess> processes = new ArrayList<>();
+    private final List<Integer> stopped = new ArrayList<>();
 
     /** Starts one more; all end if it can't be started. */
     public void start(List<String> command, Path log) throws IOException {
         try {
-            processes.push(ServerProcess.start(command, log));
+            processes.add(ServerProcess.start(command, log));
         } catch (IOException e) {
             close();
             throw e;
@@ -32,7 +32,7 @@ public final class ServerProcesses implements AutoCloseable {
      *
      * @param what names the condition in the message of a failure
      */
-    void await(String what, BooleanSupplier serves) throws IOException, InterruptedException {
+    public void await(String what, BooleanSupplier serves) throws IOException, InterruptedException {
         try {
             Deadline.in(START_LIMIT).await(what, serves);
         } catch (TimeoutException e) {
@@ -44,6 +44,22 @@ public final class ServerProcesses implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** Sends a signal to one of them, counted in the order of their start, and waits until it has exited. */
+    public void stop(int index, String signal) throws IOException {
+        processes.get(index).stop(signal);
+        stopped.add(index);
+    }
+
+    /** Restarts those that were stopped, and returns their number. */
+    public int restartStopped() throws IOException {
+        int count = stopped.size();
+        for (int index : stopped) {
+            processes.set(index, processes.get(index).restart());
+        }
+        stopped.clear();
+        return count;
     }
 
     /** What they have printed. */
@@ -58,7 +74,7 @@ public final class ServerProcesses implements AutoCloseable {
     @Override
     public void close() throws IOException {
         while (!processes.isEmpty()) {
-            processes.pop().close();
+            processes.remove(processes.size() - 1).close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.bench.lock;
 
 import io.balsa.bench.cluster.ServerProcess;
+import io.balsa.bench.replication.MemberRole;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /** Locks of a ZooKeeper ensemble: its servers run the classes that this JVM has of it. */
@@ -79,13 +82,30 @@ final class ZooKeeperLockService implements LockService {
 
     private boolean hasLeader() {
         for (int i = 0; i < SERVERS; i++) {
-            int port = ports.get(3 * i);
-            if (ServerProbe.ask(port, "srvr").contains("Mode: leader")) {
-                leaderPort = port;
+            if (roleOf(i) == MemberRole.LEADER) {
+                leaderPort = ports.get(3 * i);
                 return true;
             }
         }
         return false;
+    }
+
+    @Override
+    public ServerProcesses processes() {
+        return processes;
+    }
+
+    @Override
+    public MemberRole roleOf(int server) {
+        String response = ServerProbe.ask(ports.get(3 * server), "srvr");
+        return MemberRole.of(response.contains("Mode: "), response.contains("Mode: leader"));
+    }
+
+    @Override
+    public DistributedLock openForFailover(int leader) {
+        return ZooKeeperLock.connect(IntStream.range(0, SERVERS)
+                .mapToObj(server -> HOST + ":" + ports.get(3 * server))
+                .collect(Collectors.joining(",")));
     }
 
     @Override

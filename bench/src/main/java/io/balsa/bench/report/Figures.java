@@ -1,6 +1,7 @@
 package io.balsa.bench.report;
 
 import io.balsa.bench.FloorBenchmark;
+import io.balsa.bench.GapBenchmark;
 import io.balsa.bench.ProcessCosts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.openjdk.jmh.results.IterationResult;
+import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
 
 /** All that a run has measured, by row and column. Not thread-safe. */
@@ -47,8 +49,9 @@ public final class Figures {
 
         /** Takes the results of one fork. */
         public void add(int round, RunResult result) {
-            String unit = result.getPrimaryResult().getScoreUnit();
-            put(SCORE, round, result.getPrimaryResult().getScore(), unit);
+            Result<?> score = result.getSecondaryResults().getOrDefault(GapBenchmark.GAP, result.getPrimaryResult());
+            String unit = score.getScoreUnit();
+            put(SCORE, round, score.getScore(), unit);
             result.getSecondaryResults()
                     .forEach((name, figure) -> put(name, round, figure.getScore(), figure.getScoreUnit()));
             if (result.getParams().getBenchmark().endsWith("Bandwidth") && unit.equals("us/op")) {
@@ -61,7 +64,9 @@ public final class Figures {
             }
             int number = 1;
             for (IterationResult iteration : result.getAggregatedResult().getIterationResults()) {
-                put(ITERATION + number++, round, iteration.getPrimaryResult().getScore(), unit);
+                Result<?> each =
+                        iteration.getSecondaryResults().getOrDefault(GapBenchmark.GAP, iteration.getPrimaryResult());
+                put(ITERATION + number++, round, each.getScore(), unit);
             }
         }
 

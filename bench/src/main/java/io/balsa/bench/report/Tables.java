@@ -1,5 +1,6 @@
 package io.balsa.bench.report;
 
+import io.balsa.bench.GapBenchmark;
 import io.balsa.bench.ProcessCosts;
 import io.balsa.bench.WarmUp;
 import io.balsa.bench.report.Figures.Cell;
@@ -28,6 +29,7 @@ public final class Tables {
             Map.entry("redis", "Redis"),
             Map.entry("zookeeper", "ZooKeeper"),
             Map.entry("consul", "Consul"),
+            Map.entry("default consul", "Consul, default timeouts"),
             Map.entry("consul without adapter", "Consul, no adapter"),
             Map.entry("balsa-chronicle", "Chronicle Queue log"),
             Map.entry("sofa-jraft", "SOFAJRaft"),
@@ -43,6 +45,7 @@ public final class Tables {
             Figures.FAILED,
             Figures.MISSING,
             Figures.ITERATION + ".*",
+            GapBenchmark.GAP,
             WarmUp.FLAT,
             WarmUp.START,
             ProcessCosts.CPU,

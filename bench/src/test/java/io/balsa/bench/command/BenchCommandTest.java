@@ -47,6 +47,9 @@ class BenchCommandTest {
                     --only fsync.*16.outst.*:.ratis$              ; fsync, TCP, 16 outstanding: ratis
                     --only ^locks:.acquire                        ; release, outstanding=1, next=CONTINUATION, backend=REDIS
                     --preset one-caller                           ; 6 trials
+                    --preset failover --before pom.xml            ; Raft commit, gap after a graceful stop: before
+                    --preset failover -p backend=DEFAULT_CONSUL   ; lock, gap after kill -9: default consul
+                    --only parts:.elect                           ; parts: elect
                     --quick                                       ; memory, same JVM, 256 outstanding: microraft
                     --targets                                     ; fsync, TCP, 256 outstanding, by continuations: jgroups-raft
                     --quick --only fsync.*:.balsa|round.trip      ; 8 trials

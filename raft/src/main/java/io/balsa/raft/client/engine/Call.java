@@ -470,7 +470,7 @@ public abstract class Call<T> extends ChargedCall {
 
     private void retry(String address, ClientResponse response, boolean wasReplaced) {
         if (binding() != null) {
-            backOff(() -> attempt(address));
+            backOff(() -> attempt(address), false);
         } else if (response instanceof ClientResponse.NotLeader notLeader) {
             dispatcher.endpoints().notLeader(address);
             redirect(address, notLeader.leader());

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import io.balsa.cap.CapClient;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
@@ -209,6 +210,7 @@ public class Cluster {
         } catch (NotAppliedException failure) {
             // A refusal by the cluster has no such cause, or the cluster was reached.
             if (!(failure.getCause() instanceof NotAppliedException)
+                    || failure.getCause() instanceof BusyException
                     || failure instanceof AccessDeniedException
                     || failure instanceof StateFullException) {
                 throw failure;

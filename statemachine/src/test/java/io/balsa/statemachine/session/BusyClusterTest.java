@@ -3,10 +3,12 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
+import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
@@ -46,5 +48,12 @@ class BusyClusterTest {
             assertThat(states).doesNotContain(SessionState.SUSPENDED);
             isBusy.set(false);
         }
+    }
+
+    @Test
+    void aRejectedOpeningDoesNotBlameTheNetwork() {
+        assertThat(Failures.ofOpening("open", new BusyException("RateLimited")))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessage("no session could be opened: RateLimited");
     }
 }

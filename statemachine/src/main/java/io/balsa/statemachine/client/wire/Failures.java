@@ -90,6 +90,9 @@ public final class Failures {
     /** The failure to open a session. If the cluster has opened it after all, it has no effect and expires. */
     public static RequestException ofOpening(String what, Throwable failure) {
         Throwable cause = unwrap(failure);
+        if (cause instanceof BusyException) {
+            return Wire.withCause(new NotAppliedException("no session could be opened: " + reason(cause)), cause);
+        }
         return isRefusal(cause) || (cause instanceof NotAppliedException && ConnectFailure.isAtConnectionLimit(cause))
                 ? ofCommand(what, cause)
                 : Wire.withCause(

@@ -11,11 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
- * Sends one snapshot to one follower, in parts. It first asks how much the follower has, and then has a window of parts in flight. After a
+ * Sends one snapshot to one follower, in parts. It first asks how much the follower has, and then has a {@link ChunkWindow} in flight. After a
  * lost part it continues where the follower is. It asks again if no answer comes for a second. Used by {@link SnapshotTransfer} only.
  */
 final class SnapshotSender implements AutoCloseable {
-    static final int WINDOW_PARTS = 4;
     private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] EMPTY = new byte[0];
 
@@ -23,8 +22,7 @@ final class SnapshotSender implements AutoCloseable {
     private final Ready.Send send;
     private final SnapshotStorage.Source source;
     private final SnapshotDescription description;
-    private final int partBytes;
-    private final int windowParts;
+    private final ChunkWindow window;
 
     /** The follower has all bytes below this offset. */
     private long acknowledged;
@@ -39,30 +37,23 @@ final class SnapshotSender implements AutoCloseable {
     private long heardNanos;
     private long progressNanos;
 
-    SnapshotSender(
-            NodeId self,
-            Ready.Send send,
-            SnapshotStorage.Source source,
-            int partBytes,
-            int windowParts,
-            long nowNanos) {
-        this.windowParts = windowParts;
+    SnapshotSender(NodeId self, Ready.Send send, SnapshotStorage.Source source, ChunkWindow window, long nowNanos) {
         this.self = self;
         this.send = send;
         this.source = source;
         this.description = source.description();
-        this.partBytes = partBytes;
+        this.window = window;
         this.heardNanos = nowNanos;
         this.progressNanos = nowNanos;
     }
 
     /** Opens the latest snapshot; empty if there is none that the follower can use. */
     static Optional<SnapshotSender> begin(
-            NodeId self, Ready.Send send, SnapshotStorage storage, int partBytes, long nowNanos) {
+            NodeId self, Ready.Send send, SnapshotStorage storage, ChunkWindow window, long nowNanos) {
         return storage.latest()
                 .filter(latest -> latest.metadata().index() >= send.minIndex())
                 .flatMap(storage::open)
-                .map(source -> new SnapshotSender(self, send, source, partBytes, WINDOW_PARTS, nowNanos));
+                .map(source -> new SnapshotSender(self, send, source, window, nowNanos));
     }
 
     Ready.Send send() {
@@ -93,15 +84,31 @@ final class SnapshotSender implements AutoCloseable {
         if (next > acknowledged || isHeldBack || next == description.sizeBytes()) {
             progressNanos = nowNanos;
         }
+        if (next > acknowledged && next <= sent) {
+            onProgress(next, nowNanos);
+            return;
+        }
         // The same offset again means that a later part did not fit. A lower one means that the whole snapshot was
         // damaged.
         boolean gap = next == acknowledged && next < sent && next != wentBackTo;
         if (asking || gap || next < acknowledged || next > sent) {
+            window.lost();
             wentBackTo = gap ? next : -1;
             sent = next;
         }
         asking = false;
         acknowledged = next;
+    }
+
+    private void onProgress(long next, long nowNanos) {
+        window.acknowledged(next, nowNanos);
+        acknowledged = next;
+        // If it has asked meanwhile, the chunks were only late. Sending them again would clog a slow link for good. The
+        // responses to its questions follow that to the last chunk, and mean no gap.
+        if (asking && next == sent) {
+            asking = false;
+            wentBackTo = next;
+        }
     }
 
     /** Whether there was no progress for this time. A sender that has not begun yet does not stall. */
@@ -122,7 +129,7 @@ final class SnapshotSender implements AutoCloseable {
     /** How long until it can send a message, if no answer comes. */
     long nanosUntilReady(long nowNanos) {
         if (!asked
-                || (!asking && !isHeldBack && sent < description.sizeBytes() && sent - acknowledged < windowBytes())) {
+                || (!asking && !isHeldBack && sent < description.sizeBytes() && window.allowsChunk(inFlightBytes()))) {
             return 0;
         }
         return ASK_AGAIN_NANOS - (nowNanos - heardNanos);
@@ -133,16 +140,13 @@ final class SnapshotSender implements AutoCloseable {
         return sent - acknowledged;
     }
 
-    private long windowBytes() {
-        return (long) windowParts * partBytes;
-    }
-
     /** The next message, when it is ready. */
     Message.InstallSnapshot next(long nowNanos) throws IOException {
         if (asked && !asking && nowNanos - heardNanos < ASK_AGAIN_NANOS) {
-            byte[] data = source.read(sent, partBytes);
+            byte[] data = source.read(sent, window.chunkBytes());
             Message.InstallSnapshot part = message(sent, data);
             sent += data.length;
+            window.sent(sent, acknowledged, nowNanos);
             return part;
         }
         if (!asked) {

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Sends snapshots to followers that need entries which the log no longer has, and receives the snapshots of a leader. It runs on its own
@@ -56,8 +57,8 @@ final class SnapshotTransfer implements Task {
     private static final int MAX_WAITING = 64;
 
     private static final int MAX_PART_BYTES = 256 << 10;
-    /** 3.5 MiB in flight sustain the default rate limit at a round trip of 50 ms. */
-    private static final int CHECKPOINT_WINDOW_PARTS = 14;
+    private static final long MAX_WINDOW_BYTES = (long) ChunkWindow.MAX_CHUNKS * MAX_PART_BYTES;
+    private static final long MIN_WAITING_BYTES = 2L * ChunkWindow.MIN_CHUNKS * MAX_PART_BYTES;
 
     private static final long MIN_PARTS_PER_SECOND = 4;
     private static final long FAILURE_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -72,7 +73,7 @@ final class SnapshotTransfer implements Task {
     private final SnapshotParts backups;
     private final LongPredicate isObsolete;
     private final long stallNanos;
-    private final int partBytes;
+    private final Supplier<ChunkWindow> windows;
     private final RateLimit rateLimit;
     private final SnapshotReceiver receiver;
     private final RepeatedFailure reading;
@@ -80,7 +81,7 @@ final class SnapshotTransfer implements Task {
     /** Present for a state on disk. */
     private final Optional<CheckpointRequests> checkpoints;
 
-    /** The limit for the bytes of received chunks that wait: twice the window of a sender. */
+    /** The limit for the bytes of received chunks that wait. */
     private final long maxWaitingBytes;
 
     private final Queue<Work> queue = new ConcurrentLinkedQueue<>();
@@ -115,7 +116,7 @@ final class SnapshotTransfer implements Task {
     private volatile SnapshotMetadata received;
 
     /**
-     * @param backupBytes see {@link MemoryLimits#backupBytes()}
+     * @param backupBytes see {@link MemoryLimits#backupBytes()}; the chunks for a follower have a share of the same size
      * @param isObsolete see {@link LogRetention#isObsolete}
      * @param wakeup signals this task
      * @param reports passes reports to the core
@@ -141,16 +142,19 @@ final class SnapshotTransfer implements Task {
         this.fresh = fresh;
         this.isObsolete = isObsolete;
         this.stallNanos = options.snapshotTimeout().toNanos();
-        this.partBytes =
+        int partBytes =
                 (int) Math.max(1, Math.min(MAX_PART_BYTES, options.maxSnapshotBytesPerSecond() / MIN_PARTS_PER_SECOND));
+        this.windows = () -> new ChunkWindow(partBytes, backupBytes, options.electionTimeout());
         this.rateLimit = new RateLimit(options.maxSnapshotBytesPerSecond(), clock.nanoTime());
         this.reading = new RepeatedFailure(clock::nanoTime, Duration.ofSeconds(10));
         this.receiver = new SnapshotReceiver(storage, clock, wakeup);
         this.checkpoints = storage instanceof Checkpoints onDemand
                 ? Optional.of(new CheckpointRequests(onDemand, wakeup))
                 : Optional.empty();
-        this.maxWaitingBytes =
-                2L * MAX_PART_BYTES * (checkpoints.isPresent() ? CHECKPOINT_WINDOW_PARTS : SnapshotSender.WINDOW_PARTS);
+        // Earlier versions always send a checkpoint with the largest window. The inbox is derived from the heap.
+        this.maxWaitingBytes = checkpoints.isPresent()
+                ? 2 * MAX_WINDOW_BYTES
+                : Math.max(MIN_WAITING_BYTES, Math.min(MAX_WINDOW_BYTES, options.inboxBytes() / 8));
         this.backups = new SnapshotParts(storage, clock, partBytes, backupBytes, rateLimit, fresh);
     }
 
@@ -330,8 +334,7 @@ final class SnapshotTransfer implements Task {
     }
 
     private void sendCheckpoint(Ready.Send send, SnapshotStorage.Source source) {
-        SnapshotSender sender =
-                new SnapshotSender(self, send, source, partBytes, CHECKPOINT_WINDOW_PARTS, clock.nanoTime());
+        SnapshotSender sender = new SnapshotSender(self, send, source, windows.get(), clock.nanoTime());
         senders.put(send.peer(), sender);
         LOG.info(
                 "sending {} the checkpoint at index {}, {} bytes",
@@ -350,7 +353,7 @@ final class SnapshotTransfer implements Task {
         }
         Optional<SnapshotSender> sender = Optional.empty();
         try {
-            sender = SnapshotSender.begin(self, send, storage, partBytes, clock.nanoTime());
+            sender = SnapshotSender.begin(self, send, storage, windows.get(), clock.nanoTime());
         } catch (StorageException failure) {
             LOG.warn("the snapshot for {} can't be read", send.peer(), failure);
             noteUnreadable(failure);

@@ -192,8 +192,12 @@ class CheckpointLogLimitTest {
         };
         SnapshotStorage.Source source = ((Checkpoints) storage).request().join();
         try (SnapshotReceiver receiver = new SnapshotReceiver(storage, () -> 0, wakeup);
-                SnapshotSender sender =
-                        new SnapshotSender(LEADER, new Ready.Send(FOLLOWER, 1, 0), source, 1 << 20, 1, 0)) {
+                SnapshotSender sender = new SnapshotSender(
+                        LEADER,
+                        new Ready.Send(FOLLOWER, 1, 0),
+                        source,
+                        new ChunkWindow(1 << 20, 0, Duration.ofSeconds(1)),
+                        0)) {
             List<Long> offsets = new ArrayList<>();
             for (long now = 0; offsets.size() < 4; now += Math.max(0, sender.nanosUntilReady(now))) {
                 var stored = (Input.SnapshotChunkStored)

@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Records;
+import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Message;
@@ -24,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader's side and the follower's side of a transfer. The test carries the messages. */
 class SnapshotTransferTest {
@@ -63,12 +66,16 @@ class SnapshotTransferTest {
                 wakeup,
                 leaderReports,
                 fresh);
-        receiving = new SnapshotTransfer(
+        receiving = newReceiver(OPTIONS);
+    }
+
+    private SnapshotTransfer newReceiver(RaftOptions options) {
+        return new SnapshotTransfer(
                 FOLLOWER,
                 to,
                 new RecordingTransport(),
                 () -> nowNanos,
-                OPTIONS,
+                options,
                 Long.MAX_VALUE,
                 index -> false,
                 wakeup,
@@ -277,8 +284,10 @@ class SnapshotTransferTest {
         assertThat(parts()).as("a later transfer is limited again").isEmpty();
     }
 
-    @Test
-    void chunksDoNotPileUpBeforeASlowDisk() {
+    @ParameterizedTest
+    @CsvSource({"64, 8", "256, 8", "1024, 14", "8192, 14"})
+    void chunksDoNotPileUpBeforeASlowDisk(long heapMib, int chunks) {
+        receiving = newReceiver(new HeapBounds(heapMib << 20).raftOptions().build());
         byte[] data = new byte[256 << 10];
         Message.InstallSnapshot chunk = new Message.InstallSnapshot(
                 LEADER,
@@ -290,7 +299,7 @@ class SnapshotTransferTest {
                 0);
         receiving.carryOut(new Ready.Snapshots(
                 List.of(), List.of(), Collections.nCopies(60, chunk), List.of(), Optional.empty(), 0));
-        assertThat(receiving.heldBytes()).isEqualTo(2 << 20);
+        assertThat(receiving.heldBytes()).isEqualTo((long) chunks * data.length);
         receiving.doWork();
         assertThat(receiving.heldBytes()).isZero();
     }

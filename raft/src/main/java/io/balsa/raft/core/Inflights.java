@@ -9,6 +9,7 @@ final class Inflights {
     private final long maxBytes;
     private final Deque<InFlight> messages = new ArrayDeque<>();
     private long bytes;
+    private long acknowledgedBytes;
 
     Inflights(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
@@ -33,8 +34,15 @@ final class Inflights {
     /** Removes the messages whose entries are all acknowledged. */
     void acknowledged(long index) {
         while (!messages.isEmpty() && messages.peekFirst().lastIndex <= index) {
-            bytes -= messages.removeFirst().bytes;
+            long messageBytes = messages.removeFirst().bytes;
+            bytes -= messageBytes;
+            acknowledgedBytes += messageBytes;
         }
+    }
+
+    /** The bytes of all messages that were ever acknowledged. */
+    long acknowledgedBytes() {
+        return acknowledgedBytes;
     }
 
     void clear() {

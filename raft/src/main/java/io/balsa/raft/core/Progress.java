@@ -38,6 +38,12 @@ final class Progress {
     private long sentMillis;
     private long lastHeardMillis;
     private long snapshotIndex;
+    /** Whether the follower has installed a snapshot, and has lacked committed entries ever since. */
+    private boolean isBehindAfterSnapshot;
+
+    /** The smallest {@link #lagBytes} since that snapshot. */
+    private long minLagBytes;
+
     /** Whether reads wait at the follower for further commits. */
     private boolean awaitsCommits;
 
@@ -213,10 +219,32 @@ final class Progress {
         inflights.clear();
     }
 
-    /** Continues after an installed snapshot. */
-    void snapshotInstalled() {
+    /**
+     * Continues after an installed snapshot.
+     *
+     * @param appendedBytes the size of all entries that this leader has appended
+     */
+    void snapshotInstalled(long appendedBytes) {
         mode = Mode.REPLICATE;
         nextIndex = matchIndex + 1;
+        isBehindAfterSnapshot = true;
+        minLagBytes = lagBytes(appendedBytes);
+    }
+
+    /** Notes how far the follower is behind after an acknowledgement. */
+    void measureLag(long commitIndex, long appendedBytes) {
+        isBehindAfterSnapshot &= matchIndex < commitIndex;
+        minLagBytes = Math.min(minLagBytes, lagBytes(appendedBytes));
+    }
+
+    /** Whether the follower is catching up after a snapshot, and has lost no more than a margin of what it had gained. */
+    boolean isGainingAfterSnapshot(long appendedBytes, long marginBytes) {
+        return isBehindAfterSnapshot && lagBytes(appendedBytes) - minLagBytes <= marginBytes;
+    }
+
+    /** The bytes that the follower lacks, apart from a constant: only differences of this value have a meaning. */
+    private long lagBytes(long appendedBytes) {
+        return appendedBytes - inflights.acknowledgedBytes();
     }
 
     /**

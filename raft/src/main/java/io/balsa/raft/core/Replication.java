@@ -22,6 +22,9 @@ final class Replication {
      */
     private static final long MAX_INFLIGHT_FULL_MESSAGES = 8;
 
+    /** On a slow link, one message with entries may take several election timeouts. After this many, a follower is gone. */
+    private static final long MAX_SILENT_TIMEOUTS = 10;
+
     private final ServerState server;
     private final ReplicatedClock clock;
     /** All other members. Removed servers stay until they have been sent the entry that removes them, and its commit. */
@@ -33,6 +36,7 @@ final class Replication {
     private long heartbeatSentMillis;
     private long roundBeganMillis;
     private long uncommittedBytes;
+    private long appendedBytes;
     private long round;
     /** The confirmation round that ends this leader's doubt; 0 if it has no doubt. See {@link #isInDoubt()}. */
     private long doubtedRound;
@@ -99,6 +103,7 @@ final class Replication {
         LogEntry entry = new LogEntry(server.log.lastIndex() + 1, server.term(), type, clock.stampMillis(), payload);
         server.log.append(entry);
         uncommittedBytes += entry.sizeInBytes();
+        appendedBytes += entry.sizeInBytes();
     }
 
     /**
@@ -207,7 +212,8 @@ final class Replication {
     }
 
     /**
-     * The index below which the log may be deleted. Followers that are receiving a snapshot are taken into account.
+     * The index below which the log may be deleted. Followers that are receiving a snapshot, or the entries after it, are
+     * taken into account.
      *
      * @param sparesFollowers whether a follower that is slow for a moment should need no snapshot
      */
@@ -218,11 +224,25 @@ final class Replication {
                 // Otherwise the follower would lack the entries after its snapshot when it has received it. It would
                 // then need the next snapshot, again and again.
                 below = Math.min(below, progress.snapshotIndex() + 1);
+            } else if (isGainingAfterSnapshot(progress)) {
+                below = Math.min(below, progress.matchIndex() + 1);
             } else if (sparesFollowers && !isSilent(progress) && isCached(lastAgreed(progress))) {
                 below = Math.min(below, lastAgreed(progress) + 1);
             }
         }
         return below;
+    }
+
+    /**
+     * Whether a follower keeps the entries that were appended during its transfer. It may need several snapshot intervals
+     * for them, and another transfer would leave it just as far behind. The log stays bounded, since the follower's lag may
+     * grow only by a margin for bursts of writes.
+     */
+    private boolean isGainingAfterSnapshot(Progress progress) {
+        return progress.isGainingAfterSnapshot(appendedBytes, server.options.maxUncommittedBytes())
+                && canContinueAfter(progress.matchIndex())
+                && (server.listeningMillis - progress.lastHeardMillis()) / MAX_SILENT_TIMEOUTS
+                        < server.options.electionTimeoutMillis();
     }
 
     /** Sends a heartbeat to every follower when one is due, and entries that have waited long enough for more. */
@@ -311,9 +331,10 @@ final class Replication {
         progress.accepted(response.matchIndex());
         progress.measureCatchUp(server.log.lastIndex(), server.listeningMillis, server.options.electionTimeoutMillis());
         if (progress.mode() == Progress.Mode.SNAPSHOT && canContinueAfter(progress.matchIndex())) {
-            progress.snapshotInstalled();
+            progress.snapshotInstalled(appendedBytes);
             server.outbox.snapshotEnded(response.from());
         }
+        progress.measureLag(server.log.commitIndex(), appendedBytes);
         commit();
         answered = true;
     }

@@ -21,8 +21,11 @@ final class TrialRestore {
     /** How far a timestamp can change the size of a snapshot. Compression adds up to a hundredth of that size. */
     private static final int MAX_STAMP_BYTES = 16;
 
-    /** After one of these pauses, a timestamp has changed again, whether it counts nanoseconds or seconds. */
-    private static final List<Long> TICK_MILLIS = List.of(0L, 2L, 20L, 1_000L);
+    /**
+     * After one of these pauses, a fine timestamp has changed again. One in seconds rarely changes during a trial, and
+     * commands must not wait for its next tick.
+     */
+    private static final List<Long> TICK_MILLIS = List.of(0L, 2L, 20L);
 
     private final ReplicatedStateMachine<?> machine;
     private volatile boolean isDue = true;
@@ -93,7 +96,8 @@ final class TrialRestore {
         if (machine.index() > 0 && hasChanged(before)) {
             LOG.warn(
                     "the live {} writes other bytes after a trial of readState on a new object, at index {}. If they share a store, its data is"
-                            + " wrong now: let the supplier of the state create a new store at each call, and check the data",
+                            + " wrong now: let the supplier of the state create a new store at each call, and check the data."
+                            + " Ignore this if the state writes the time in seconds",
                     machine.state().getClass().getName(),
                     machine.index());
         }
@@ -106,7 +110,6 @@ final class TrialRestore {
                 && (Math.abs(after.length - before.length) > MAX_STAMP_BYTES + before.length / 100 || repeats(after));
     }
 
-    /** Only a shared store, or a trial during which a timestamp in seconds has changed, gets to the longest pause. */
     private boolean repeats(byte[] bytes) {
         try {
             for (long millis : TICK_MILLIS) {

@@ -16,8 +16,6 @@ import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,7 +28,6 @@ class TrialRestoreTest {
         NONE,
         NANOS,
         MILLIS,
-        SECONDS,
         TEXT,
         RANDOM;
 
@@ -39,10 +36,15 @@ class TrialRestoreTest {
                 case NONE -> "";
                 case NANOS -> Long.toString(System.nanoTime());
                 case MILLIS -> Long.toString(System.currentTimeMillis());
-                case SECONDS -> Long.toString(Instant.now().getEpochSecond());
                 case TEXT -> Instant.now().toString();
                 case RANDOM -> UUID.randomUUID().toString();
             };
+        }
+
+        void awaitOtherThan(String earlier) {
+            while (this != NONE && now().equals(earlier)) {
+                Thread.onSpinWait();
+            }
         }
     }
 
@@ -67,9 +69,7 @@ class TrialRestoreTest {
             int units = input.readInt();
             input.readFully(new byte[units * bytesPerUnit]);
             store.addAndGet(units);
-            while (stamp != Stamp.NONE && stamp.now().equals(written)) {
-                Thread.onSpinWait();
-            }
+            stamp.awaitOtherThan(written);
         }
     }
 
@@ -89,15 +89,9 @@ class TrialRestoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SECONDS", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource
     void aCorrectStateIsNotWarned(Stamp stamp) throws IOException {
         assertThat(isWarned(() -> new Sum(new AtomicInteger(), stamp, 100))).isFalse();
-    }
-
-    @Test
-    @Tag("slow")
-    void aCorrectStateIsNotWarnedIfASecondEndsDuringItsTrial() throws IOException {
-        aCorrectStateIsNotWarned(Stamp.SECONDS);
     }
 
     /** The size stays, grows beside a timestamp, or exceeds that of a small snapshot. */
@@ -105,6 +99,11 @@ class TrialRestoreTest {
     @CsvSource({"NONE, 0", "MILLIS, 100", "RANDOM, 100", "NANOS, 3000000"})
     void aSharedStoreIsWarned(Stamp stamp, int bytesPerUnit) throws IOException {
         AtomicInteger shared = new AtomicInteger();
-        assertThat(isWarned(() -> new Sum(shared, stamp, bytesPerUnit))).isTrue();
+        Supplier<Sum> later = () -> {
+            // With the same stamp, the store would be recognized before the trial.
+            stamp.awaitOtherThan(stamp.now());
+            return new Sum(shared, stamp, bytesPerUnit);
+        };
+        assertThat(isWarned(later)).isTrue();
     }
 }

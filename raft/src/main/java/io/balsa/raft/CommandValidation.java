@@ -58,6 +58,9 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     private long queuedBytes;
     private boolean isClosed;
 
+    /** The service of the member's current leadership; null if it has none. */
+    private RaftService leadership;
+
     /** The command in the validator, until it is passed on; otherwise null. */
     private Pending current;
 
@@ -95,6 +98,7 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     RaftService leadershipChanged(RaftService ofLeadership) {
         List<Pending> lapsed;
         synchronized (this) {
+            leadership = ofLeadership;
             lapsed = Stream.concat(Stream.ofNullable(current), queue.stream())
                     .filter(pending -> !pending.next().equals(node))
                     .toList();
@@ -112,6 +116,9 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
         synchronized (this) {
             if (isClosed) {
                 return CompletableFuture.completedFuture(CLOSED);
+            }
+            if (!next.equals(node) && !next.equals(leadership)) {
+                return CompletableFuture.completedFuture(LEADERSHIP_ENDED);
             }
             if (queue.size() >= options.maxPendingProposals() || queuedBytes >= options.maxUncommittedBytes()) {
                 return CompletableFuture.completedFuture(new ClientResponse.Busy(

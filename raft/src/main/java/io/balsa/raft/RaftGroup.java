@@ -172,9 +172,9 @@ public final class RaftGroup<M> implements AutoCloseable {
      * @param fencingToken the one that {@link LeadershipListener#started} got from this group on this member. The
      *     tokens of different groups can be equal
      * @return the result of the state. It fails at once with a {@link NotAppliedException} if the leadership has ended
-     *     before the command entered the log. After that it waits until this member learns the outcome, and fails with
-     *     an {@link io.balsa.raft.client.OutcomeUnknownException} at the timeout, or after a few seconds if other
-     *     commands wait behind it
+     *     before the command reached the node. Otherwise it waits until this member learns the outcome. If that is cut
+     *     off, hangs or catches up by a snapshot, the call fails with an {@link
+     *     io.balsa.raft.client.OutcomeUnknownException}: by its timeout, or in seconds if other commands wait behind it
      */
     public CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
         return calls.proposeAsLeader(fencingToken, command, timeout);

@@ -11,7 +11,7 @@ final class LastNumber implements ReplicatedState {
 
     @Override
     public byte[] apply(byte[] command) {
-        value = ByteBuffer.wrap(command).getLong();
+        value = Math.max(value, ByteBuffer.wrap(command).getLong());
         return null;
     }
 

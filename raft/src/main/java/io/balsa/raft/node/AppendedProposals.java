@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.ArrayDeque;
@@ -139,6 +140,14 @@ final class AppendedProposals {
             // A snapshot took the place of these entries. It does not have their results.
             settle(proposal, new ClientResponse.Unknown("a snapshot took the place of the command's entry"));
         }
+    }
+
+    /** Answers the proposals whose entries a snapshot has replaced. By the applier only. */
+    void restored(SnapshotMetadata snapshot) {
+        committed(snapshot.index());
+        // None has the next index, so none gets a result.
+        applied(snapshot.term(), snapshot.index() + 1, null);
+        tell();
     }
 
     private ClientResponse outcome(Appended appended, long term, long index, byte[] result) {

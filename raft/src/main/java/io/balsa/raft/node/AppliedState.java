@@ -227,6 +227,7 @@ final class AppliedState {
         appliedNanos = clock.nanoTime();
         publish(snapshot.metadata().index());
         snapshots.restored(snapshot.metadata());
+        proposals.restored(snapshot.metadata());
         tellMembers();
         snapshot.settled();
         reads.answerReplied();

@@ -279,7 +279,9 @@ final class RaftDriver implements Task {
         batchUnderLoad();
         int work = stepMembership();
         int ticks = tick();
-        if (watch.isDeposed() && core.role() == Role.LEADER && !core.isInDoubt() && ownEntries.proposeNoOp()) {
+        boolean stillLeads = watch.isDeposed() && core.role() == Role.LEADER && !core.isInDoubt();
+        // Once per tick, since each rejection of the no-op causes another turn.
+        if (stillLeads && ticks > 0 && ownEntries.proposeNoOp()) {
             watch.stillLeads(core.lastIndex());
         }
         work += stepReports();

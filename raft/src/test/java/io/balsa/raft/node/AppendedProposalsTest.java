@@ -3,7 +3,9 @@ package io.balsa.raft.node;
 import static io.balsa.raft.node.TestMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -33,6 +35,17 @@ class AppendedProposalsTest {
         pending.committed(index);
         pending.applied(term, index, bytes(result));
         pending.tell();
+    }
+
+    @Test
+    void aSnapshotOfALaterTermAnswersTheProposalsThatItCoversAndThoseBeyondIt() {
+        CompletableFuture<ClientResponse> covered = append(3, 7);
+        CompletableFuture<ClientResponse> beyond = append(3, 8);
+
+        pending.restored(new SnapshotMetadata(7, 4, 0, Configuration.of(List.of(leader.id()))));
+
+        assertThat(covered.getNow(null)).isInstanceOf(ClientResponse.Unknown.class);
+        assertThat(beyond.getNow(null)).isEqualTo(new ClientResponse.NotLeader(Optional.of(leader)));
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.balsa.cap;
 
 import io.balsa.cap.availability.Admission;
+import io.balsa.cap.availability.RateLimit;
+import io.balsa.cap.availability.RateLimitOptions;
 import io.balsa.cap.availability.RateLimitedException;
 import io.balsa.cap.availability.RequestLimits;
 import io.balsa.cap.proto.CapAnswer;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Checks the requests of clients before a node serves them. It refuses those that the strategy does not allow now, limits their rate, and
@@ -45,6 +48,7 @@ public final class CapService implements PartsService {
     /**
      * What the services of all clients share.
      *
+     * @param maxRate the requests per second that one client gets at most
      * @param manager holds null until {@link #begin}
      * @param data holds null if this node keeps no maps and services without a quorum
      */
@@ -53,6 +57,7 @@ public final class CapService implements PartsService {
             AtomicReference<CapData> data,
             StrategyRules rules,
             RequestLimits limits,
+            int maxRate,
             DefaultLevelReads reads,
             Clock clock) {}
 
@@ -70,9 +75,17 @@ public final class CapService implements PartsService {
                         new AtomicReference<>(),
                         options.rules(),
                         new RequestLimits(options.availability().rateLimit(), clock::nanoTime),
+                        maxRateOf(options.availability().rateLimit()),
                         new DefaultLevelReads(options),
                         clock),
                 "");
+    }
+
+    private static int maxRateOf(RateLimitOptions limits) {
+        return Stream.concat(limits.total().stream(), limits.perClient().stream())
+                .mapToInt(RateLimit::requestsPerSecond)
+                .min()
+                .orElse(Integer.MAX_VALUE);
     }
 
     private CapService(RaftService service, Shared shared, String client) {
@@ -228,7 +241,9 @@ public final class CapService implements PartsService {
     private CompletableFuture<ClientResponse> admit(Supplier<CompletableFuture<ClientResponse>> serve) {
         Admission admission = shared.limits().admit(client);
         if (!admission.isAdmitted()) {
-            return CompletableFuture.completedFuture(new ClientResponse.Busy(RateLimitedException.message(admission)));
+            // Clients read the rate from these words, to fail the reads that can't be admitted in time.
+            return CompletableFuture.completedFuture(new ClientResponse.Busy(
+                    RateLimitedException.message(admission) + " from " + shared.maxRate() + " per second"));
         }
         if (admission.waitNanos() == 0) {
             return serve.get();

@@ -174,6 +174,16 @@ public abstract class Call<T> extends ChargedCall {
         return dispatcher.retryDelays().delayNanos(retries, dispatcher.nanoTime());
     }
 
+    /** Called before an attempt. If true, a queue has taken the call, and decides when to {@link #attemptNow}. */
+    boolean queuesAt(String address) {
+        return false;
+    }
+
+    /** What to do after the backoff from a busy server. It may end the call instead. */
+    Runnable retryAfter(String address, ClientResponse.Busy rejection) {
+        return () -> attempt(address);
+    }
+
     /** Called with the future of each attempt that is not part of a run. */
     void sent(CompletableFuture<ClientResponse> response) {}
 
@@ -229,6 +239,11 @@ public abstract class Call<T> extends ChargedCall {
     /** Whether the last response said that a server has too many requests. */
     final boolean isBusy() {
         return reasons() != null && reasons().isBusy();
+    }
+
+    /** Notes a rejection that the server has sent for another call, and that explains why this one waits. */
+    final void noteRejection(String address, ClientResponse.Busy rejection) {
+        failures().remember(address, rejection);
     }
 
     // ---- attempts --------------------------------------------------------------------------------------------------
@@ -309,6 +324,12 @@ public abstract class Call<T> extends ChargedCall {
     }
 
     private void attempt(String address) {
+        if (!ended && !isInFlight() && !queuesAt(address)) {
+            attemptNow(address);
+        }
+    }
+
+    final void attemptNow(String address) {
         if (ended || isLastAttempt || isInFlight()) {
             return;
         }
@@ -474,8 +495,8 @@ public abstract class Call<T> extends ChargedCall {
         } else if (response instanceof ClientResponse.NotLeader notLeader) {
             dispatcher.endpoints().notLeader(address);
             redirect(address, notLeader.leader());
-        } else if (response instanceof ClientResponse.Busy) {
-            backOff(() -> attempt(address), !isOverload(response));
+        } else if (response instanceof ClientResponse.Busy busy) {
+            backOff(retryAfter(address, busy), !isOverload(response));
         } else if (wasReplaced) {
             // The server has just responded on the new connection, while those to the others may be dead too.
             attempt(address);
@@ -614,6 +635,10 @@ public abstract class Call<T> extends ChargedCall {
 
     @Override
     void onTimeout() {
+        if (isBusy() && !isInFlight()) {
+            endUnserved(reasons().stillBusyAfter(inWords(timeoutNanos)));
+            return;
+        }
         endUnserved(
                 hasUsedAllTransferTime()
                         ? "the link to the server is too slow: data moved for " + inWords(MAX_TRANSFER_NANOS)

@@ -69,6 +69,7 @@ public final class Dispatcher {
     private final LeaderRoute route;
     private final LeaderWatch leaderWatch;
     private final LeaderNews leaderNews;
+    private final RateLimitedReads rateLimitedReads = new RateLimitedReads();
     private final Map<CallRoom.Kind, CallRoom> rooms = new EnumMap<>(CallRoom.Kind.class);
 
     /**
@@ -343,6 +344,10 @@ public final class Dispatcher {
 
     LeaderNews leaderNews() {
         return leaderNews;
+    }
+
+    RateLimitedReads rateLimitedReads() {
+        return rateLimitedReads;
     }
 
     CallList pending() {

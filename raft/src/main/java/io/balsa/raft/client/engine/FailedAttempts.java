@@ -40,6 +40,8 @@ final class FailedAttempts {
     /** Whether the last response said that a server has too many requests. */
     private boolean isBusy;
 
+    private boolean isRateLimited;
+
     /** Notes that a server can't be tried again before the next pause. */
     void addToRound(String address) {
         thisRound.add(address);
@@ -81,9 +83,20 @@ final class FailedAttempts {
         return isBusy;
     }
 
+    /** Why a call timed out whose last response was that of a {@linkplain #isBusy busy} server. */
+    String stillBusyAfter(String timeout) {
+        return (isRateLimited ? "the rate limit was still exceeded" : "the server was still busy") + " after "
+                + timeout;
+    }
+
+    static boolean isRateLimit(ClientResponse response) {
+        return response instanceof ClientResponse.Busy busy && busy.reason().startsWith("RateLimited");
+    }
+
     /** Notes the response to the current attempt. */
     void remember(String address, ClientResponse response) {
         isBusy = response instanceof ClientResponse.Busy;
+        isRateLimited = isRateLimit(response);
         remember(address, describe(response));
     }
 

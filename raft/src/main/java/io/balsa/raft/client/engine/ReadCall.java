@@ -17,6 +17,9 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
     private final long minIndex;
     private final byte[] query;
 
+    /** Of {@link RateLimitedReads}. */
+    boolean wasQueued;
+
     /** Null unless the call tries the client's own node first. */
     private OwnNode ownNode;
 
@@ -53,6 +56,19 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
             return new ClientResponse.Unavailable(busy.reason());
         }
         return response;
+    }
+
+    @Override
+    boolean queuesAt(String address) {
+        return !isOnShortcut() && dispatcher.rateLimitedReads().addIfOthersWait(this, address);
+    }
+
+    @Override
+    Runnable retryAfter(String address, ClientResponse.Busy rejection) {
+        RateLimitedReads queue = dispatcher.rateLimitedReads();
+        return queue.addRejected(this, address, rejection)
+                ? () -> queue.sendOldest(address)
+                : super.retryAfter(address, rejection);
     }
 
     @Override

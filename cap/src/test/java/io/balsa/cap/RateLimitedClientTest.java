@@ -1,0 +1,169 @@
+package io.balsa.cap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.ReadConsistency;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a client does above a rate limit of ten requests per second, in virtual time. */
+class RateLimitedClientTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final VirtualTimer timer = new VirtualTimer();
+    private RaftService server;
+
+    @AutoClose
+    private final RaftClient client = RaftClient.builder()
+            .addresses(List.of("a"))
+            .connector(address -> request -> server.submit(request))
+            .seed(7)
+            .executor(Runnable::run)
+            .timer(timer)
+            .build();
+
+    private static final class VirtualTimer implements Timer {
+        private final TreeMap<Long, Runnable> tasks = new TreeMap<>();
+        private long nowNanos;
+
+        void advance(long millis) {
+            long endNanos = nowNanos + Duration.ofMillis(millis).toNanos();
+            // Tasks with the same deadline are a nanosecond apart.
+            while (!tasks.isEmpty() && tasks.firstKey() <= endNanos + 1_000) {
+                nowNanos = Math.max(nowNanos, tasks.firstKey());
+                tasks.pollFirstEntry().getValue().run();
+            }
+            nowNanos = Math.max(nowNanos, endNanos);
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowNanos;
+        }
+
+        @Override
+        public Runnable schedule(long delayNanos, Runnable task) {
+            long free = nowNanos + delayNanos;
+            while (tasks.putIfAbsent(free, task) != null) {
+                free++;
+            }
+            long atNanos = free;
+            return () -> tasks.remove(atNanos, task);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private void limit(String strategy) {
+        RaftService node = request -> CompletableFuture.completedFuture(
+                request instanceof ClientRequest.Propose
+                        ? new ClientResponse.Applied(1, new byte[0])
+                        : new ClientResponse.Answer(1, new byte[0]));
+        CapOptions options = CapOptions.read(Map.of(
+                "cap.availability.rate_limit.strategy", strategy,
+                "cap.availability.rate_limit.requests_per_second", "1000",
+                "cap.availability.rate_limit.client_requests_per_second", "10"));
+        server = new CapService(node, options, timer::nanoTime);
+    }
+
+    private CompletableFuture<?> read() {
+        return client.read(ReadConsistency.LINEARIZABLE, 0, new byte[] {1}, TIMEOUT);
+    }
+
+    private List<CompletableFuture<?>> burst(int count) {
+        return Stream.<CompletableFuture<?>>generate(this::read).limit(count).toList();
+    }
+
+    private static void assertBusy(CompletableFuture<?> call, String message) {
+        assertThat(call)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(BusyException.class)
+                .withMessageContaining(message)
+                .withMessageNotContaining("answered");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"token_bucket", "sliding_window"})
+    void aShortBurstWaitsAndSucceeds(String strategy) {
+        limit(strategy);
+        List<CompletableFuture<?>> reads = burst(40);
+        timer.advance(5_000);
+
+        assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"token_bucket", "sliding_window"})
+    void theExcessOfALongBurstFailsAtOnce(String strategy) {
+        limit(strategy);
+        List<CompletableFuture<?>> reads = burst(200);
+
+        assertThat(reads.subList(0, 45)).noneMatch(CompletableFuture::isCompletedExceptionally);
+        reads.subList(50, 200).forEach(read -> assertBusy(read, "the rate limit can't admit it within 5s"));
+        assertBusy(reads.get(199), "cap.availability.rate_limit from 10 per second");
+        timer.advance(6_000);
+        assertThat(read()).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"token_bucket", "sliding_window"})
+    void underSustainedOverloadFewReadsWaitInVain(String strategy) {
+        limit(strategy);
+        List<CompletableFuture<?>> admitted = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            CompletableFuture<?> read = read();
+            if (!read.isCompletedExceptionally()) {
+                admitted.add(read);
+            }
+            timer.advance(20);
+        }
+        timer.advance(5_000);
+
+        assertThat(admitted).hasSizeGreaterThan(230).allMatch(CompletableFuture::isDone);
+        // The last reads have few backoffs left that could send them.
+        assertThat(admitted)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSizeLessThan(5);
+    }
+
+    @Test
+    void aTimeoutNamesTheLimitAlsoForAServerThatNamesNoRate() {
+        server = request -> CompletableFuture.completedFuture(new ClientResponse.Busy(
+                "RateLimited: too many requests; come back in 57 ms, or raise cap.availability.rate_limit"));
+        List<CompletableFuture<?>> calls = new ArrayList<>(burst(100));
+        calls.add(client.propose(new byte[] {1}, TIMEOUT, false));
+
+        assertThat(calls).noneMatch(CompletableFuture::isDone);
+        timer.advance(5_000);
+        calls.forEach(call -> assertBusy(call, "the rate limit was still exceeded after 5s"));
+    }
+
+    @Test
+    void waitingReadsGoOnOnceTheLimitIsLifted() {
+        limit("token_bucket");
+        List<CompletableFuture<?>> reads = burst(40);
+        reads.get(1).cancel(false);
+        server = request -> CompletableFuture.completedFuture(new ClientResponse.Answer(1, new byte[0]));
+        timer.advance(250);
+
+        assertThat(reads.subList(2, 40)).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+}

@@ -1,0 +1,102 @@
+package io.balsa.raft.client.engine;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.port.ClientResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The reads that wait for the rate limit of a server, in the order of their arrival. The order tells how long a read
+ * must wait at least, so one that can't be admitted in time fails at once.
+ *
+ * <p>Each rejection starts an ordinary backoff, but whenever a backoff ends or a new read arrives, the oldest read is
+ * sent. So the server sees as many attempts as without the queue, and commands and other clients keep their share of
+ * the limit. Owned by the loop.
+ */
+final class RateLimitedReads {
+    /** Older servers don't name the rate, so their reads retry in no order. */
+    private static final Pattern RATE = Pattern.compile("\\b([1-9]\\d{0,8}) per second");
+
+    private final Map<String, Backlog> backlogs = new HashMap<>();
+
+    private static final class Backlog {
+        final Deque<ReadCall> reads = new ArrayDeque<>();
+        ClientResponse.Busy rejection;
+        long intervalNanos;
+    }
+
+    /**
+     * Queues or fails a read that a server has rejected. The caller backs off, and then calls {@link #sendOldest}.
+     *
+     * @return false, without any effect, unless the rejection names a rate limit
+     */
+    boolean addRejected(ReadCall read, String address, ClientResponse.Busy rejection) {
+        Matcher rate = RATE.matcher(rejection.reason());
+        if (!FailedAttempts.isRateLimit(rejection) || !rate.find()) {
+            return false;
+        }
+        Backlog backlog = backlogs.computeIfAbsent(address, unused -> new Backlog());
+        backlog.rejection = rejection;
+        backlog.intervalNanos = TimeUnit.SECONDS.toNanos(1) / Integer.parseInt(rate.group(1));
+        if (read.wasQueued) {
+            backlog.reads.addFirst(read);
+        } else {
+            addLast(read, backlog);
+        }
+        return true;
+    }
+
+    /** Queues or fails a read that would overtake others. Returns false, without any effect, if none wait. */
+    boolean addIfOthersWait(ReadCall read, String address) {
+        Backlog backlog = backlogAt(address);
+        if (backlog == null) {
+            return false;
+        }
+        read.noteRejection(address, backlog.rejection);
+        if (addLast(read, backlog)) {
+            // The read takes the place of the oldest, whose backoff is still running.
+            sendOldest(address);
+        }
+        return true;
+    }
+
+    private static boolean addLast(ReadCall read, Backlog backlog) {
+        long restNanos = read.restNanos(read.dispatcher.nanoTime());
+        int ahead = backlog.reads.size();
+        // Backoffs leave a little of the rate unused, so the estimate needs a margin.
+        if (ahead > 0 && CallQueue.isTooLate(restNanos - ahead * backlog.intervalNanos, restNanos)) {
+            String why = "the rate limit can't admit it within " + TimedCall.inWords(read.timeoutNanos) + ", behind "
+                    + ahead + " other reads" + read.reasons();
+            read.rejected(why, Dispatcher.because(new BusyException("the read was not served: " + why), why));
+            return false;
+        }
+        read.wasQueued = true;
+        backlog.reads.addLast(read);
+        return true;
+    }
+
+    void sendOldest(String address) {
+        Backlog backlog = backlogAt(address);
+        if (backlog != null) {
+            backlog.reads.removeFirst().attemptNow(address);
+        }
+    }
+
+    /** Drops the oldest reads that have ended, and returns the backlog; null if no read is left. */
+    private Backlog backlogAt(String address) {
+        Backlog backlog = backlogs.get(address);
+        while (backlog != null
+                && (backlog.reads.isEmpty() || backlog.reads.getFirst().hasEnded())) {
+            if (backlog.reads.pollFirst() == null) {
+                backlogs.remove(address);
+                return null;
+            }
+        }
+        return backlog;
+    }
+}

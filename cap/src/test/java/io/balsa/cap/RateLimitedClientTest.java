@@ -116,8 +116,8 @@ class RateLimitedClientTest {
         limit(strategy);
         List<CompletableFuture<?>> reads = burst(200);
 
-        assertThat(reads.subList(0, 45)).noneMatch(CompletableFuture::isCompletedExceptionally);
-        reads.subList(50, 200).forEach(read -> assertBusy(read, "the rate limit can't admit it within 5s"));
+        assertThat(reads.subList(0, 50)).noneMatch(CompletableFuture::isCompletedExceptionally);
+        reads.subList(53, 200).forEach(read -> assertBusy(read, "the rate limit can't admit it within 5s"));
         assertBusy(reads.get(199), "cap.availability.rate_limit from 10 per second");
         timer.advance(6_000);
         assertThat(read()).isCompleted();
@@ -128,6 +128,11 @@ class RateLimitedClientTest {
     void underSustainedOverloadFewReadsWaitInVain(String strategy) {
         limit(strategy);
         List<CompletableFuture<?>> admitted = new ArrayList<>();
+        // For one timeout, the overload can't be told from a burst.
+        for (int i = 0; i < 250; i++) {
+            CompletableFuture<?> unused = read();
+            timer.advance(20);
+        }
         for (int i = 0; i < 1_000; i++) {
             CompletableFuture<?> read = read();
             if (!read.isCompletedExceptionally()) {
@@ -137,7 +142,7 @@ class RateLimitedClientTest {
         }
         timer.advance(5_000);
 
-        assertThat(admitted).hasSizeGreaterThan(230).allMatch(CompletableFuture::isDone);
+        assertThat(admitted).hasSizeGreaterThan(185).allMatch(CompletableFuture::isDone);
         // The last reads have few backoffs left that could send them.
         assertThat(admitted)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
@@ -154,6 +159,18 @@ class RateLimitedClientTest {
         assertThat(calls).noneMatch(CompletableFuture::isDone);
         timer.advance(5_000);
         calls.forEach(call -> assertBusy(call, "the rate limit was still exceeded after 5s"));
+    }
+
+    @Test
+    void cancelledReadsLeaveTheirPlacesToLaterOnes() {
+        limit("token_bucket");
+        List<CompletableFuture<?>> reads = burst(200);
+        reads.subList(15, 200).forEach(read -> read.cancel(false));
+        timer.advance(1);
+        List<CompletableFuture<?>> later = burst(20);
+        timer.advance(5_000);
+
+        assertThat(later).allSatisfy(read -> assertThat(read).isCompleted());
     }
 
     @Test

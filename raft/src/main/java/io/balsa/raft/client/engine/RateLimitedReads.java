@@ -22,12 +22,29 @@ final class RateLimitedReads {
     /** Older servers don't name the rate, so their reads retry in no order. */
     private static final Pattern RATE = Pattern.compile("\\b([1-9]\\d{0,8}) per second");
 
+    private static final long NANOS_PER_SWEPT_READ = 1_000;
+
     private final Map<String, Backlog> backlogs = new HashMap<>();
 
     private static final class Backlog {
         final Deque<ReadCall> reads = new ArrayDeque<>();
         ClientResponse.Busy rejection;
         long intervalNanos;
+        final long sinceNanos;
+        long sweptNanos;
+
+        Backlog(long nowNanos) {
+            sinceNanos = nowNanos;
+            sweptNanos = nowNanos;
+        }
+
+        /** Removes the reads that were cancelled or have ended. The search takes a small share of the loop's time. */
+        void sweep(long nowNanos) {
+            if (nowNanos - sweptNanos >= reads.size() * NANOS_PER_SWEPT_READ) {
+                sweptNanos = nowNanos;
+                reads.removeIf(read -> read.hasEnded() || read.future().isDone());
+            }
+        }
     }
 
     /**
@@ -40,7 +57,7 @@ final class RateLimitedReads {
         if (!FailedAttempts.isRateLimit(rejection) || !rate.find()) {
             return false;
         }
-        Backlog backlog = backlogs.computeIfAbsent(address, unused -> new Backlog());
+        Backlog backlog = backlogs.computeIfAbsent(address, unused -> new Backlog(read.dispatcher.nanoTime()));
         backlog.rejection = rejection;
         backlog.intervalNanos = TimeUnit.SECONDS.toNanos(1) / Integer.parseInt(rate.group(1));
         if (read.wasQueued) {
@@ -66,10 +83,16 @@ final class RateLimitedReads {
     }
 
     private static boolean addLast(ReadCall read, Backlog backlog) {
-        long restNanos = read.restNanos(read.dispatcher.nanoTime());
+        long nowNanos = read.dispatcher.nanoTime();
+        long restNanos = read.restNanos(nowNanos);
+        backlog.sweep(nowNanos);
         int ahead = backlog.reads.size();
-        // Backoffs leave a little of the rate unused, so the estimate needs a margin.
-        if (ahead > 0 && CallQueue.isTooLate(restNanos - ahead * backlog.intervalNanos, restNanos)) {
+        long spareNanos = restNanos - ahead * backlog.intervalNanos;
+        // A burst may use its whole timeout. A queue that has lasted longer is kept a little shorter, or each read
+        // would
+        // wait for nearly its whole timeout, and many in vain.
+        boolean isStanding = nowNanos - backlog.sinceNanos >= read.timeoutNanos;
+        if (ahead > 0 && (spareNanos < 0 || (isStanding && CallQueue.isTooLate(spareNanos, restNanos)))) {
             String why = "the rate limit can't admit it within " + TimedCall.inWords(read.timeoutNanos) + ", behind "
                     + ahead + " other reads" + read.reasons();
             read.rejected(why, Dispatcher.because(new BusyException("the read was not served: " + why), why));

@@ -111,10 +111,13 @@ class ProposeAsLeaderTest extends GroupFixture {
             await(() ->
                     ofLeader.next().handle((number, failure) -> failure == null).join());
             CompletableFuture<Void> transfer = successor.transferLeadership(successor.id());
-            while (!transfer.isDone()) {
+            Long middle;
+            do {
                 IntStream.range(0, 50).forEach(i -> calls.add(ofLeader.next()));
-                calls.get(calls.size() - 25).exceptionally(failure -> null).join();
-            }
+                middle = calls.get(calls.size() - 25)
+                        .exceptionally(failure -> null)
+                        .join();
+            } while (middle != null && !transfer.isDone());
             get(transfer);
         }
 

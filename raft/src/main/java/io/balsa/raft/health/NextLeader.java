@@ -20,7 +20,7 @@ public final class NextLeader {
     public static final ClientResponse.Busy HANDING_OVER =
             new ClientResponse.Busy("the leader hands its leadership to another server");
 
-    /** The longest time for which a server holds the request. */
+    /** A server holds the request for this long, or until its group wakes up if that sleeps. */
     public static final long WAIT_MILLIS = 10_000;
 
     private static final String PART = "balsa-next-leader";

@@ -44,6 +44,9 @@ final class Progress {
     /** The smallest {@link #lagBytes} since that snapshot. */
     private long minLagBytes;
 
+    /** When the follower has last acknowledged an entry that it lacked, or installed a snapshot. */
+    private long advancedMillis;
+
     /** Whether reads wait at the follower for further commits. */
     private boolean awaitsCommits;
 
@@ -229,6 +232,15 @@ final class Progress {
         nextIndex = matchIndex + 1;
         isBehindAfterSnapshot = true;
         minLagBytes = lagBytes(appendedBytes);
+    }
+
+    /** Notes that the follower has stored something new. */
+    void advanced(long nowMillis) {
+        advancedMillis = nowMillis;
+    }
+
+    long advancedMillis() {
+        return advancedMillis;
     }
 
     /** Notes how far the follower is behind after an acknowledgement. */

@@ -35,6 +35,8 @@ public final class RaftCore {
     /** Whether this server takes no part in its group. See {@link Input.Bar}. */
     private boolean barred;
 
+    private long minCatchUpIndex;
+
     /**
      * Whether the last tick found that the other servers were silent for too long, and left the decision to the next tick.
      */
@@ -181,6 +183,11 @@ public final class RaftCore {
         election.spreadBy(groupHash);
     }
 
+    /** Lets a leader delete the entries below this index although a follower needs them after its snapshot. */
+    public void limitCatchUp(long minIndex) {
+        minCatchUpIndex = minIndex;
+    }
+
     /** The leader's state of every other member, ordered by name. Empty in every other role. */
     public List<MemberProgress> progress() {
         return server.isLeader() ? replication.progress() : List.of();
@@ -306,7 +313,7 @@ public final class RaftCore {
     private void stepSnapshot(Input input) {
         if (input instanceof Input.SnapshotTaken taken) {
             long below = server.isLeader()
-                    ? replication.mayCompactBelow(taken.compactBelow(), taken.isEarly())
+                    ? replication.mayCompactBelow(taken.compactBelow(), taken.isEarly(), minCatchUpIndex)
                     : taken.compactBelow();
             server.log.snapshotTaken(taken.metadata(), below);
         } else if (input instanceof Input.SnapshotChunkStored stored) {

@@ -22,8 +22,8 @@ final class Replication {
      */
     private static final long MAX_INFLIGHT_FULL_MESSAGES = 8;
 
-    /** On a slow link, one message with entries may take several election timeouts. After this many, a follower is gone. */
-    private static final long MAX_SILENT_TIMEOUTS = 10;
+    /** On a slow link, one message with entries may take several election timeouts. After this many, a follower has stalled. */
+    private static final long MAX_STALLED_TIMEOUTS = 10;
 
     private final ServerState server;
     private final ReplicatedClock clock;
@@ -216,15 +216,16 @@ final class Replication {
      * taken into account.
      *
      * @param sparesFollowers whether a follower that is slow for a moment should need no snapshot
+     * @param minCatchUpIndex see {@link RaftCore#limitCatchUp}
      */
-    long mayCompactBelow(long index, boolean sparesFollowers) {
+    long mayCompactBelow(long index, boolean sparesFollowers, long minCatchUpIndex) {
         long below = index;
         for (Progress progress : followers.values()) {
             if (progress.mode() == Progress.Mode.SNAPSHOT) {
                 // Otherwise the follower would lack the entries after its snapshot when it has received it. It would
                 // then need the next snapshot, again and again.
                 below = Math.min(below, progress.snapshotIndex() + 1);
-            } else if (isGainingAfterSnapshot(progress)) {
+            } else if (progress.matchIndex() + 1 >= minCatchUpIndex && isGainingAfterSnapshot(progress)) {
                 below = Math.min(below, progress.matchIndex() + 1);
             } else if (sparesFollowers && !isSilent(progress) && isCached(lastAgreed(progress))) {
                 below = Math.min(below, lastAgreed(progress) + 1);
@@ -241,7 +242,7 @@ final class Replication {
     private boolean isGainingAfterSnapshot(Progress progress) {
         return progress.isGainingAfterSnapshot(appendedBytes, server.options.maxUncommittedBytes())
                 && canContinueAfter(progress.matchIndex())
-                && (server.listeningMillis - progress.lastHeardMillis()) / MAX_SILENT_TIMEOUTS
+                && (server.listeningMillis - progress.advancedMillis()) / MAX_STALLED_TIMEOUTS
                         < server.options.electionTimeoutMillis();
     }
 
@@ -328,6 +329,9 @@ final class Replication {
                 server.log.lastIndex());
         lease.promised(response.from(), response.loyaltyMillis());
         heard(progress, response.round());
+        if (response.matchIndex() > progress.matchIndex()) {
+            progress.advanced(server.listeningMillis);
+        }
         progress.accepted(response.matchIndex());
         progress.measureCatchUp(server.log.lastIndex(), server.listeningMillis, server.options.electionTimeoutMillis());
         if (progress.mode() == Progress.Mode.SNAPSHOT && canContinueAfter(progress.matchIndex())) {

@@ -116,6 +116,11 @@ final class LogRetention {
         return Optional.of(new Input.SnapshotTaken(latest, below, true));
     }
 
+    /** The index below which the host has no space for entries. */
+    long trimmedBelow() {
+        return trimmedBelow;
+    }
+
     /** What a follower of a state on disk must receive if its entries are gone. */
     private long storeBytes() {
         return snapshots instanceof Checkpoints store ? Math.max(store.storeBytes(), store.checkpointBytes()) : 0;

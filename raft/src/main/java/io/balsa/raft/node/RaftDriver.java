@@ -435,6 +435,7 @@ final class RaftDriver implements Task {
             unsettled |= report instanceof Input.SnapshotReceived;
             if (report instanceof Input.SnapshotTaken taken && retention.isPresent()) {
                 report = retention.get().spare(core.progress(), core.firstIndex(), taken);
+                core.limitCatchUp(retention.get().trimmedBelow());
             }
             core.step(report);
         }

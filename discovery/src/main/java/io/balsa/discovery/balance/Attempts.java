@@ -27,6 +27,7 @@ final class Attempts {
     }
 
     private final String service;
+    private final ZoneFailures zones;
     private final RetryConfig retry;
     private final BiPredicate<ServiceInstance, Throwable> retried;
     private final Predicate<Throwable> ejecting;
@@ -37,13 +38,14 @@ final class Attempts {
 
     /** @throws NotAppliedException if the circuit breaker lets no call through */
     Attempts(
-            String service,
+            LoadBalancer balancer,
             CallRequest request,
             RetryConfig retry,
             BiPredicate<ServiceInstance, Throwable> retried,
             Predicate<Throwable> ejecting,
             CircuitBreaker breaker) {
-        this.service = service;
+        this.service = balancer.service();
+        this.zones = balancer.zoneFailures;
         this.request = request;
         this.retry = retry;
         this.retried = retried;
@@ -65,6 +67,7 @@ final class Attempts {
 
     void succeeded(Call chosen) {
         chosen.close();
+        zones.succeeded(chosen.instance());
         breaker.onSuccess(breaker.getCurrentTimestamp() - begun, breaker.getTimestampUnit());
     }
 
@@ -89,7 +92,8 @@ final class Attempts {
                     chosen.abandoned();
                 }
             }
-            request = request.afterFailureOf(chosen.instance());
+            request =
+                    isOfInstance ? zones.failed(chosen.instance(), request) : request.afterFailureOf(chosen.instance());
         }
         // If no list of instances came in time, do not wait again.
         boolean isTried =

@@ -49,6 +49,10 @@ public final class CallRequest {
         return new CallRequest(hasKey, keyHash, append(avoided, instance.id()), append(failedZones, instance.zone()));
     }
 
+    CallRequest afterFailureIn(String zone) {
+        return new CallRequest(hasKey, keyHash, avoided, append(failedZones, zone));
+    }
+
     private static String[] append(String[] names, String name) {
         String[] more = Arrays.copyOf(names, names.length + 1);
         more[names.length] = name;

@@ -37,6 +37,9 @@ public final class LoadBalancer implements AutoCloseable {
     /** The timer of all balancers in this process. Its thread ends when it is idle. */
     private static final Timer TIMER = new ThreadTimer("balsa-load-balancer");
 
+    /** Shared by all {@link ServiceClient}s over this balancer. */
+    final ZoneFailures zoneFailures = new ZoneFailures();
+
     private final String service;
     private final Pool pool;
     /** Null for a fixed list. */

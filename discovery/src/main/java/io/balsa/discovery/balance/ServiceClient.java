@@ -177,7 +177,7 @@ public final class ServiceClient {
     }
 
     private Attempts begin(CallRequest request) {
-        return new Attempts(balancer.service(), request, retry, retried, ejecting, breaker);
+        return new Attempts(balancer, request, retry, retried, ejecting, breaker);
     }
 
     /** Like {@link #callAsync(CallRequest, Function)}, without a key. */

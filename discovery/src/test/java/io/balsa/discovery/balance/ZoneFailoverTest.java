@@ -1,6 +1,7 @@
 package io.balsa.discovery.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.statemachine.session.ServiceInstance;
 import java.net.ConnectException;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,40 @@ class ZoneFailoverTest {
                     assertThat(zones).doesNotHaveDuplicates().endsWith("c");
                 }
             }
+        }
+    }
+
+    /** Makes a call that only some instances serve, and returns the zones of its attempts. */
+    private static List<String> zonesOfCall(ServiceClient client, Predicate<ServiceInstance> serves) {
+        List<String> zones = new ArrayList<>();
+        Throwable unused = catchThrowable(() -> client.call(instance -> {
+            zones.add(instance.zone());
+            if (!serves.test(instance)) {
+                throw new ConnectException("Connection refused");
+            }
+            return "done";
+        }));
+        return zones;
+    }
+
+    @Test
+    void retriesShunADeadZoneUntilTheOwnOneIsDeadToo() {
+        try (LoadBalancer balancer = LoadBalancer.among(Service.NAME, instances(200, "a", "b"), IN_A)) {
+            ServiceClient client = ServiceClient.over(balancer)
+                    .withRetry(RetryConfig.defaults().withDelays(Duration.ZERO, Duration.ZERO));
+            AtomicInteger attemptsInA = new AtomicInteger();
+            Predicate<ServiceInstance> everySecondInA =
+                    instance -> instance.zone().equals("a") && attemptsInA.incrementAndGet() % 2 == 0;
+            List<String> partlyDown = IntStream.range(0, 20)
+                    .mapToObj(call -> String.join("", zonesOfCall(client, everySecondInA)))
+                    .toList();
+            assertThat(partlyDown.subList(2, 20)).containsOnly("aa");
+
+            List<String> down = IntStream.range(0, 5)
+                    .mapToObj(call -> String.join(
+                            "", zonesOfCall(client, instance -> instance.zone().equals("b"))))
+                    .toList();
+            assertThat(down.subList(1, 5)).containsOnly("ab");
         }
     }
 

@@ -74,6 +74,8 @@ class IdMachine implements StateMachine {
         DataInputStream rest = new DataInputStream(sessions.restore(input));
         index = rest.readLong();
         lastId = rest.readLong();
+        // Only the end of the stream shows that the whole file is intact.
+        rest.transferTo(OutputStream.nullOutputStream());
     }
 
     private record Cut(long index, long lastId, byte[] sessions) implements Snapshot {

@@ -198,6 +198,7 @@ class ReadSharedTest extends GroupFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"STATE", "HOSTED"})
+    @Tag("slow")
     @EnabledForJreRange(min = JRE.JAVA_21, disabledReason = "needs virtual threads")
     void aVirtualThreadThatGetsNoCarrierStopsNoCommand(Kind kind) throws Exception {
         ExecutorService virtual = (ExecutorService)

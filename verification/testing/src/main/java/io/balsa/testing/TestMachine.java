@@ -110,7 +110,7 @@ final class TestMachine implements ClientMachine {
     public RaftService wayTo(String address, RaftService server) {
         CuttableWay way = new CuttableWay(this, address, server);
         ways.add(way);
-        // A client that was never used connects anew for each poll of the members.
+        // A client that was never used reconnects for each poll of the members.
         ways.removeIf(former -> former.isClosed() && !former.isUsed());
         return way;
     }

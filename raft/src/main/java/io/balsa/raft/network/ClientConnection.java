@@ -382,7 +382,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         private volatile boolean wasDropped;
 
         WaitingRead(long id, ClientRequest read, long requestBytes) {
-            super(PendingRequest.waitMillis(read));
+            super(RequestKind.waitMillis(read));
             this.id = id;
             this.read = read;
             this.requestBytes = requestBytes;

@@ -21,10 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * nothing, since many authorities issue all certificates for servers and clients. A client with credentials is the user whom they name.
  */
 final class ClientIdentities {
-    /** The certificate that the other side has shown. A connection in plain text has none. */
-    static final AttributeKey<PeerCertificate> CERTIFICATE =
-            AttributeKey.valueOf(ClientIdentities.class, "certificate");
-
     /** Set for a client at the port for nodes that has not shown the certificate of one. */
     static final AttributeKey<Boolean> IS_OUTSIDER = AttributeKey.valueOf(ClientIdentities.class, "outsider");
 
@@ -54,8 +50,7 @@ final class ClientIdentities {
     static CompletableFuture<ClientIdentity> atPortForClients(Hello hello, Channel channel, RaftService node) {
         String host = HandshakeAcceptor.hostOf(channel);
         Optional<Credentials> credentials = Handshake.credentials(hello);
-        Optional<PeerCertificate> certificate =
-                Optional.ofNullable(channel.attr(CERTIFICATE).get());
+        Optional<PeerCertificate> certificate = HandshakeAcceptor.certificateOf(channel);
         Optional<String> name = certificate.flatMap(PeerCertificate::commonName);
         if (credentials.isEmpty() && name.isPresent() && certificate.get().mayBeOfNode()) {
             return isMember(node, name.get())

@@ -2,16 +2,19 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
+import io.balsa.raft.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -50,6 +53,10 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
             return new Decision(peer, reply, handler, maxFrameBytes, condition);
         }
     }
+
+    /** Set by {@link TlsAcceptor} before the Hello arrives. */
+    static final AttributeKey<PeerCertificate> CERTIFICATE =
+            AttributeKey.valueOf(HandshakeAcceptor.class, "certificate");
 
     private final Gate gate;
     private final RefusalLog refusals;
@@ -181,6 +188,11 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
             refusals.warn(host, reason, "closed a connection of " + host + " to the " + port + " port: " + text);
         }
         context.close();
+    }
+
+    /** The certificate that the other side has shown. A connection in plain text has none. */
+    static Optional<PeerCertificate> certificateOf(Channel channel) {
+        return Optional.ofNullable(channel.attr(CERTIFICATE).get());
     }
 
     /** The address of the other side without its port. */

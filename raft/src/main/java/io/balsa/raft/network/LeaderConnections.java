@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -32,14 +33,16 @@ public final class LeaderConnections {
      * The parts of a node that are created after its client port.
      *
      * @param leader the leader that the node knows; called for each forwarded request
-     * @param transport knows where members accept clients of their groups
+     * @param groupAddress where a member accepts clients of its groups; empty if it does not
+     * @param peerStores the data directories of the peers that connected most recently
      * @param group the name of the service at that port
      * @param checks takes the local service of a client and its connection to the leader, and returns the connection with the checks of that
      *     client. The leader checks no permissions of a member's requests
      */
     public record Member(
             Supplier<Optional<LeaderHint>> leader,
-            NettyGroupTransports transport,
+            Function<NodeId, Optional<HostAndPort>> groupAddress,
+            Supplier<List<Long>> peerStores,
             String group,
             BinaryOperator<RaftService> checks) {}
 
@@ -73,10 +76,10 @@ public final class LeaderConnections {
     /** The data directories of this node and its recent peers, for {@link ClientCluster}; empty if this port knows nothing of peers. */
     List<Long> clusterStores() {
         Member started = member;
-        if (started == null || started.transport() == null) {
+        if (started == null) {
             return List.of();
         }
-        List<Long> stores = new ArrayList<>(started.transport().peerStores());
+        List<Long> stores = new ArrayList<>(started.peerStores().get());
         stores.add(ByteBuffer.wrap(self.storeId()).getLong());
         return stores;
     }
@@ -111,8 +114,8 @@ public final class LeaderConnections {
 
         @Override
         public RaftConnection connect(NodeId leader) {
-            HostAndPort address = member.transport()
-                    .groupAddressOf(leader)
+            HostAndPort address = member.groupAddress()
+                    .apply(leader)
                     .orElseThrow(() -> new IllegalStateException(
                             "it runs a version of Balsa that accepts no forwarded requests; upgrade it"));
             // The client has been admitted already, so this connection may use the reserve for members.

@@ -46,7 +46,7 @@ final class LinkTimes {
             return Math.max(limits.requestTimeoutMillis(), 3 * limits.replaceWithinMillis());
         }
         long longest = Long.MAX_VALUE / 2 - limits.requestTimeoutMillis();
-        return Math.min(MAX_READ_MILLIS, Math.min(longest, PendingRequest.waitMillis(request)))
+        return Math.min(MAX_READ_MILLIS, Math.min(longest, RequestKind.waitMillis(request)))
                 + limits.requestTimeoutMillis();
     }
 }

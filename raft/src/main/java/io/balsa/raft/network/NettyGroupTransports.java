@@ -416,7 +416,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
     }
 
     /** The address at which a peer accepts clients of its groups; empty if it does not. */
-    Optional<HostAndPort> groupAddressOf(NodeId peer) {
+    public Optional<HostAndPort> groupAddressOf(NodeId peer) {
         return connections.facts().isServingGroups(peer)
                 ? connections.addresses().of(peer).stream().findFirst()
                 : Optional.empty();
@@ -483,7 +483,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
     }
 
     /** See {@link PeerFacts#stores}. */
-    List<Long> peerStores() {
+    public List<Long> peerStores() {
         return connections.facts().stores.toList();
     }
 

@@ -14,9 +14,6 @@ import java.util.function.LongSupplier;
  * ClientConnection} for the way of a request. Thread-safe.
  */
 public final class NettyServiceServer implements AutoCloseable {
-    /** Connections whose handshake is in flight. Further ones wait in the kernel. */
-    static final int MAX_HANDSHAKES = 256;
-
     private static final Log LOG = Log.of(NettyServiceServer.class);
 
     private final ServiceLimits limits;

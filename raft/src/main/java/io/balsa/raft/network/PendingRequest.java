@@ -122,15 +122,7 @@ public final class PendingRequest extends ProgressFuture {
 
     /** Whether the server may keep it for a time that the client has chosen. */
     boolean mayWait() {
-        return waitMillis(request) > 0;
-    }
-
-    /** For how long the server may keep a request by the choice of its client; 0 for most kinds. */
-    static long waitMillis(ClientRequest request) {
-        if (request instanceof ClientRequest.Read read) {
-            return read.timeoutMillis();
-        }
-        return request instanceof ClientRequest.ForPart forPart ? forPart.timeoutMillis() : 0;
+        return RequestKind.waitMillis(request) > 0;
     }
 
     /** Whether the server may have received it. Called on the event loop. */

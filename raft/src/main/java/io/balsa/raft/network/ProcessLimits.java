@@ -13,6 +13,9 @@ public final class ProcessLimits {
     /** For the log, snapshots, jars, other members and the HTTP port; on a small limit, half of it. */
     public static final int RESERVED_DESCRIPTORS = 4_096;
 
+    /** Connections whose handshake is in flight. Further ones wait in the kernel. */
+    private static final int MAX_HANDSHAKES = 256;
+
     /** Where the limit is unknown: that to which the JVM raises itself on macOS. */
     private static final long ASSUMED_DESCRIPTORS = 10_240;
 
@@ -57,7 +60,7 @@ public final class ProcessLimits {
 
     /** How many clients may be in their handshake at once. Further ones wait in the backlog of the port. */
     static int handshakesByDescriptors(long descriptors) {
-        return (int) Math.min(NettyServiceServer.MAX_HANDSHAKES, descriptors / 4);
+        return (int) Math.min(MAX_HANDSHAKES, descriptors / 4);
     }
 
     /** How many clients may connect to a process with this limit of open files, so that its storage never runs out of them. */

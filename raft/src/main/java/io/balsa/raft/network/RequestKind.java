@@ -32,6 +32,14 @@ enum RequestKind {
                 : !(request instanceof ClientRequest.Read || request instanceof ClientRequest.ForPart);
     }
 
+    /** For how long the server may keep a request by the choice of its client; 0 for most kinds. */
+    static long waitMillis(ClientRequest request) {
+        if (request instanceof ClientRequest.Read read) {
+            return read.timeoutMillis();
+        }
+        return request instanceof ClientRequest.ForPart forPart ? forPart.timeoutMillis() : 0;
+    }
+
     static RequestKind of(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose) {
             return propose.isUpkeep() ? UPKEEP : COMMAND;

@@ -93,7 +93,8 @@ public final class Tls {
 
     /** Whether the other side of a connection at the port for nodes may act as a node. */
     boolean mayBeNode(Channel channel) {
-        PeerCertificate certificate = channel.attr(ClientIdentities.CERTIFICATE).get();
+        PeerCertificate certificate =
+                channel.attr(HandshakeAcceptor.CERTIFICATE).get();
         return !admitsClientsAmongNodes || context.isEmpty() || (certificate != null && certificate.mayBeOfNode());
     }
 

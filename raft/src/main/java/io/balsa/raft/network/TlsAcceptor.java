@@ -23,8 +23,9 @@ final class TlsAcceptor extends ChannelInboundHandlerAdapter {
             context.fireUserEventTriggered(event);
         } else if (end.isSuccess()) {
             tls.certificateOf(context.pipeline().get(SslHandler.class).engine().getSession())
-                    .ifPresent(shown ->
-                            context.channel().attr(ClientIdentities.CERTIFICATE).set(shown));
+                    .ifPresent(shown -> context.channel()
+                            .attr(HandshakeAcceptor.CERTIFICATE)
+                            .set(shown));
             context.pipeline().remove(this);
         } else {
             exceptionCaught(context, end.cause());

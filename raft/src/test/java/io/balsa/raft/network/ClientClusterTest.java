@@ -153,7 +153,7 @@ class ClientClusterTest {
         HostAndPort address = serve(cluster, node, lastIndex);
         Optional<LeaderHint> hint = Optional.of(new LeaderHint(NodeId.of(leader), ""));
         ((NettyServiceServer) open.get(open.size() - 1))
-                .forwardAs(new LeaderConnections.Member(() -> hint, null, "", null));
+                .forwardAs(new LeaderConnections.Member(() -> hint, null, List::of, "", null));
         return address;
     }
 

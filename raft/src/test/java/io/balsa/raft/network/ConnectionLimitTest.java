@@ -93,7 +93,8 @@ class ConnectionLimitTest {
 
     @Test
     void anOperatorWaitsBehindOtherHandshakesInsteadOfBeingClosed() throws IOException {
-        for (int i = 0; i < NettyServiceServer.MAX_HANDSHAKES; i++) {
+        int maxHandshakes = ProcessLimits.handshakesByDescriptors(ProcessLimits.descriptors());
+        for (int i = 0; i < maxHandshakes; i++) {
             connect();
         }
         RawConnection operator = connect();

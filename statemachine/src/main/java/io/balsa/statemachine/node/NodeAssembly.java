@@ -164,7 +164,8 @@ final class NodeAssembly {
                         .monitor(monitor)
                         .options(options));
         commands.join(node, transport);
-        server.forwardAs(new LeaderConnections.Member(node::leader, transport, NodeSessions.GROUP, gate::forwarded));
+        server.forwardAs(new LeaderConnections.Member(
+                node::leader, transport::groupAddressOf, transport::peerStores, NodeSessions.GROUP, gate::forwarded));
         MemberMessages messages = description.memberMessages.apply(transport.memberMessages());
         Verifier verifier = parts.keep(
                 "verifier",

@@ -179,7 +179,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         files = data.directory()
                 .map(directory -> new GroupFiles(
                         settings.dataDirectory().orElseThrow(),
-                        parts.keep("log", SharedGroupLogs.open(directory, settings.logStorage))));
+                        parts.keep("log", directory.openSharedLogs(settings.logStorage))));
         driver = parts.keep(
                 "catalog", new CatalogDriver(description, identity, eachGroup.isPresent(), this, transports, files));
         driver.hostCalls.inspectWith(new ReplicaInspector(description, port));

@@ -37,7 +37,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
      * @throws MissingRuntimeFlagsException if the JVM lacks flags that this kind needs
      */
     public static SharedGroupLogs open(DataDirectory directory, LogStorageKind kind) {
-        return new SharedGroupLogs(io.balsa.raft.storage.SharedGroupLogs.open(directory.opened, kind));
+        return new SharedGroupLogs(directory.opened.openSharedLogs(kind));
     }
 
     /** The store id of its data directory. */

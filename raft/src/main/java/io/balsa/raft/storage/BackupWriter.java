@@ -54,7 +54,7 @@ public final class BackupWriter implements AutoCloseable {
 
     /** Writes all that a server sends: a snapshot, or the checkpoint of a state on disk. */
     public void copy(InputStream sent) throws IOException, DamagedRecordException {
-        GroupBackup.copy(sent, output);
+        CheckpointBackup.copy(sent, output);
     }
 
     /** Takes the bytes of a snapshot; see {@link SnapshotFormat}. */

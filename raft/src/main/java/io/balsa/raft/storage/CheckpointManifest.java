@@ -3,7 +3,6 @@ package io.balsa.raft.storage;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.SnapshotDamagedException;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -34,7 +33,6 @@ record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
     /** The bytes that {@link #lengthOf} needs. */
     static final int START_BYTES = 8;
 
-    private static final int MAGIC = 0x4243_5031; // "BCP1"
     private static final int MAX_BYTES = 64 << 20;
     private static final int BUFFER_BYTES = 256 << 10;
     private static final long DIRECTORY = -1;
@@ -77,7 +75,7 @@ record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream output = new DataOutputStream(bytes);
-        output.writeInt(MAGIC);
+        output.writeInt(SnapshotFormat.CHECKPOINT_MAGIC);
         output.writeInt(0);
         output.writeInt(items.size());
         for (Item item : items) {
@@ -125,7 +123,7 @@ record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
     /** The length of a manifest, by its first {@link #START_BYTES} bytes. */
     static int lengthOf(byte[] start) throws IOException {
         ByteBuffer source = ByteBuffer.wrap(start);
-        boolean hasMagic = source.getInt() == MAGIC;
+        boolean hasMagic = source.getInt() == SnapshotFormat.CHECKPOINT_MAGIC;
         int length = source.getInt();
         if (!hasMagic || length <= START_BYTES || length > MAX_BYTES) {
             throw new IOException(
@@ -141,12 +139,6 @@ record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
             throw new IOException("the manifest of a checkpoint does not match its checksum");
         }
         return manifest;
-    }
-
-    /** Whether a stream is at the start of a checkpoint. Consumes nothing. */
-    static boolean beginsAt(BufferedInputStream stream) throws IOException {
-        return FormerLog.startsWith(
-                stream, ByteBuffer.allocate(Integer.BYTES).putInt(MAGIC).array());
     }
 
     /** Reads the manifest at the start of a checkpoint, and nothing after it. */

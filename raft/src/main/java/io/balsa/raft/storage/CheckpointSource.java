@@ -46,14 +46,14 @@ final class CheckpointSource implements SnapshotStorage.Source {
         this(directory, manifest, description, false, onClose);
     }
 
-    /** @param isBackup whether to send the checkpoint as {@link GroupBackup} describes */
+    /** @param isBackup whether to send the checkpoint as {@link CheckpointBackup} describes */
     CheckpointSource(
             Path directory,
             CheckpointManifest manifest,
             SnapshotDescription description,
             boolean isBackup,
             Consumer<Boolean> onClose) {
-        byte[] prefix = isBackup ? GroupBackup.prefix(description.metadata()) : new byte[0];
+        byte[] prefix = isBackup ? CheckpointBackup.prefix(description.metadata()) : new byte[0];
         this.directory = directory;
         this.head = ByteBuffer.allocate(prefix.length + manifest.bytes().length)
                 .put(prefix)

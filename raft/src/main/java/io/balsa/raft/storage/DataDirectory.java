@@ -258,7 +258,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
 
     /** Like {@link #useKeys}, for a node that does not run: if something is written, it needs the key that was used last. */
     public DataDirectory useKeysToRead(EncryptionKeys keys) {
-        return useKeys(keys.withCurrent(identity.keyUses().current()));
+        return useKeys(identity.keyUses().keepingCurrent(keys));
     }
 
     private void requireKeys() {
@@ -288,9 +288,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
             if (!keyRegister.hasEarlier() || !SegmentedLogStorage.holdsRecords(logDirectory())) {
                 return options.ofEncrypted(true);
             }
-            for (Path spare : SegmentFiles.spares(logDirectory())) {
-                Files.delete(spare);
-            }
+            SegmentedLogStorage.deleteSpares(logDirectory());
             return options.ofEncrypted(false);
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
@@ -350,6 +348,25 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
             log.close();
             throw e;
         }
+    }
+
+    /** Opens the shared log, written as {@link LogStorageKind#SEGMENT}. */
+    public SharedGroupLogs openSharedLogs() {
+        return openSharedLogs(LogStorageKind.SEGMENT);
+    }
+
+    /**
+     * Opens the shared log, and recovers it if it was not closed. This directory is used for nothing else.
+     *
+     * @param kind how to write it; each kind reads the logs of all kinds
+     * @throws DataDirectoryException if the directory is that of a node
+     * @throws StorageException if the log is missing or damaged
+     * @throws MissingRuntimeFlagsException if the JVM lacks flags that this kind needs
+     */
+    public SharedGroupLogs openSharedLogs(LogStorageKind kind) {
+        LogOptions options = LogOptions.DEFAULT;
+        LogStorage log = openForGroups(kind, options);
+        return SharedGroupLogs.open(log, directory.toString(), storeId(), options.segmentBytes());
     }
 
     /** Opens the log that holds the logs of groups. From the first time on, the directory serves no other purpose. */

@@ -43,6 +43,11 @@ record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean
         return keys.current().isPresent();
     }
 
+    /** Whether the key with this id was given. */
+    boolean hasKey(String id) {
+        return keys.find(id).isPresent();
+    }
+
     /** The key that encrypts new data. */
     Optional<EncryptionKey> current() {
         return keys.current();
@@ -59,7 +64,7 @@ record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean
                 .orElseThrow(() -> new StorageException(
                         isBackup
                                 ? "it is encrypted with the key with the id " + id + ", which was not given"
-                                : DirectoryFailures.keyIsMissing(place, id)))
+                                : keyIsMissing(place, id)))
                 .derive(purpose, salt, clusterId);
     }
 
@@ -84,5 +89,11 @@ record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean
 
     static String idOf(byte[] bytes, int offset) {
         return HexFormat.of().formatHex(bytes, offset, offset + EncryptionKey.ID_BYTES);
+    }
+
+    /** Says that files need a key that was not given. */
+    static String keyIsMissing(Path directory, String id) {
+        return "data directory " + directory + " has data that is encrypted with the key with the id " + id
+                + ", which was not given; nothing was changed";
     }
 }

@@ -136,10 +136,4 @@ final class DirectoryFailures {
     static DataDirectoryException otherLog(Path directory, String what) {
         return new DataDirectoryException(Reason.OTHER_LOG, "data directory " + directory + " " + what);
     }
-
-    /** Says that files need a key that was not given. */
-    static String keyIsMissing(Path directory, String id) {
-        return "data directory " + directory + " has data that is encrypted with the key with the id " + id
-                + ", which was not given; nothing was changed";
-    }
 }

@@ -4,13 +4,10 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +36,11 @@ final class DirectoryRestore {
             for (String name :
                     List.of(MembersFile.FOUNDERS, StateKind.FILE, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
                 if (Files.exists(backup.resolve(name))) {
-                    copy(backup.resolve(name), target.resolve(name));
+                    DurableFiles.copy(backup.resolve(name), target.resolve(name));
                 }
             }
             if (!storeIds.isEmpty() && StateKind.usesStore(backup)) {
-                copy(
+                DurableFiles.copy(
                         GroupLayout.storeOf(backup).store().getParent(),
                         GroupLayout.storeOf(target).store().getParent());
             }
@@ -98,27 +95,6 @@ final class DirectoryRestore {
             throw new DataDirectoryException(
                     Reason.OTHER_LOG,
                     "data directory " + backup + " shares its log with other groups, and can't be restored alone");
-        }
-    }
-
-    static void copy(Path from, Path to) throws IOException {
-        if (Files.isDirectory(from)) {
-            PrivateFiles.createDirectories(to);
-            try (Stream<Path> files = Files.list(from)) {
-                for (Path file : files.toList()) {
-                    copy(file, to.resolve(file.getFileName()));
-                }
-            }
-            DurableFiles.forceDirectory(to);
-            return;
-        }
-        try (FileChannel source = FileChannel.open(from, StandardOpenOption.READ);
-                FileChannel copy = PrivateFiles.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            long copied = 0;
-            while (copied < source.size()) {
-                copied += source.transferTo(copied, source.size() - copied, copy);
-            }
-            PlatformFiles.forceFile(copy, true);
         }
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Makes file names and small files durable, and words the errors of writing. */
 final class DurableFiles {
@@ -108,6 +109,28 @@ final class DurableFiles {
             return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
         } catch (IOException unknown) {
             return Long.MAX_VALUE;
+        }
+    }
+
+    /** Copies a file, or a directory with its content, durably. */
+    static void copy(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            PrivateFiles.createDirectories(to);
+            try (Stream<Path> files = Files.list(from)) {
+                for (Path file : files.toList()) {
+                    copy(file, to.resolve(file.getFileName()));
+                }
+            }
+            forceDirectory(to);
+            return;
+        }
+        try (FileChannel source = FileChannel.open(from, StandardOpenOption.READ);
+                FileChannel copy = PrivateFiles.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            long copied = 0;
+            while (copied < source.size()) {
+                copied += source.transferTo(copied, source.size() - copied, copy);
+            }
+            PlatformFiles.forceFile(copy, true);
         }
     }
 }

@@ -168,7 +168,7 @@ final class FileSnapshotReceiving implements SnapshotStorage.Receiving {
                 "nothing is stored behind the end of a snapshot: %d bytes at %d",
                 data.length,
                 nextOffset());
-        if (nextOffset() == 0 && CheckpointManifest.beginsAt(new BufferedInputStream(new ByteArrayInputStream(data)))) {
+        if (nextOffset() == 0 && SnapshotFormat.isCheckpoint(new BufferedInputStream(new ByteArrayInputStream(data)))) {
             throw new IOException(
                     "the leader's snapshot is a checkpoint of a DiskState; give all members the same kind of state");
         }

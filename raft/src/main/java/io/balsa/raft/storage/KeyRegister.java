@@ -45,12 +45,9 @@ final class KeyRegister {
 
     /** @throws DataDirectoryException if a key is missing that the files of a directory may need */
     static void requireAll(Path directory, KeyUses uses, EncryptionKeys keys) {
-        for (KeyUses.Use use : uses.uses()) {
-            if (!use.key().equals(KeyUses.NONE) && keys.find(use.key()).isEmpty()) {
-                throw new DataDirectoryException(
-                        Reason.KEY_MISSING, DirectoryFailures.keyIsMissing(directory, use.key()));
-            }
-        }
+        uses.firstMissingIn(keys).ifPresent(id -> {
+            throw new DataDirectoryException(Reason.KEY_MISSING, DataEncryption.keyIsMissing(directory, id));
+        });
     }
 
     /** Whether all data is unencrypted, and will be. */

@@ -3,6 +3,7 @@ package io.balsa.raft.storage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -56,6 +57,19 @@ record KeyUses(List<Use> uses) {
     /** The key of new data. */
     String current() {
         return uses.get(uses.size() - 1).key();
+    }
+
+    /** The id of the first key that files may need, and that is not among the given ones. */
+    Optional<String> firstMissingIn(EncryptionKeys keys) {
+        return uses.stream()
+                .map(Use::key)
+                .filter(id -> !id.equals(NONE) && keys.find(id).isEmpty())
+                .findFirst();
+    }
+
+    /** The given keys, of which the one that was used last encrypts new data. */
+    EncryptionKeys keepingCurrent(EncryptionKeys keys) {
+        return keys.withCurrent(current());
     }
 
     /** The uses of all keys but the last. */

@@ -395,7 +395,7 @@ public final class ReplacedReplicas {
         DirectoryIdentity.create(
                 target, owner.clusterId(), id, KeyUses.of(keys), HexFormat.of().parseHex(logs.storeId()));
         try (DataDirectory directory = DataDirectory.open(target, owner.clusterId(), id);
-                SharedGroupLogs shared = SharedGroupLogs.open(directory.useKeys(keys));
+                SharedGroupLogs shared = directory.useKeys(keys).openSharedLogs();
                 LogStorage copy = shared.of(group, logs.storeIdOf(group).orElseThrow())) {
             copy.reset(log.firstIndex());
             read(log, entries -> {

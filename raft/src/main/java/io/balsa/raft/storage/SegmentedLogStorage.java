@@ -106,6 +106,22 @@ abstract class SegmentedLogStorage implements LogStorage, HasSegments {
     }
 
     /**
+     * The index with which a closed log begins.
+     *
+     * @throws StorageException if its mark can't be read
+     */
+    static long firstIndexIn(Path directory) {
+        return DurableMark.peek(directory.resolve(SegmentFiles.MARK)).base().firstIndex();
+    }
+
+    /** Deletes the files that a closed log keeps for reuse. */
+    static void deleteSpares(Path directory) throws IOException {
+        for (Path spare : SegmentFiles.spares(directory)) {
+            Files.delete(spare);
+        }
+    }
+
+    /**
      * Whether a directory has or had records of a log.
      *
      * @throws StorageException if the files can't be read

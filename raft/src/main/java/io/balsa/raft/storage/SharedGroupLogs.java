@@ -2,8 +2,6 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
-import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.adapter.MissingRuntimeFlagsException;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.GroupLogs;
@@ -86,30 +84,6 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
             String place = next > log.lastIndex() ? "" : "entry " + next + ": ";
             throw new StorageException("damaged shared log in " + where + ": " + place + e.getMessage(), e);
         }
-    }
-
-    /**
-     * Opens the shared log, written as {@link LogStorageKind#SEGMENT}.
-     *
-     * @see #open(DataDirectory, LogStorageKind)
-     */
-    public static SharedGroupLogs open(DataDirectory directory) {
-        return open(directory, LogStorageKind.SEGMENT);
-    }
-
-    /**
-     * Opens the shared log, and recovers it if it was not closed.
-     *
-     * @param directory used for nothing else; closed by the caller, after this
-     * @param kind how to write it; each kind reads the logs of all kinds
-     * @throws DataDirectoryException if the directory is that of a node
-     * @throws StorageException if the log is missing or damaged
-     * @throws MissingRuntimeFlagsException if the JVM lacks flags that this kind needs
-     */
-    public static SharedGroupLogs open(DataDirectory directory, LogStorageKind kind) {
-        LogOptions options = LogOptions.DEFAULT;
-        LogStorage log = directory.openForGroups(kind, options);
-        return open(log, directory.path().toString(), directory.storeId(), options.segmentBytes());
     }
 
     /**

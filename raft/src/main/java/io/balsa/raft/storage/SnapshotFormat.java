@@ -5,6 +5,8 @@ import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.NewerDataException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -32,6 +34,9 @@ final class SnapshotFormat {
 
     static final int MAX_CONFIGURATION_BYTES = 1 << 20;
 
+    /** Begins the checkpoint of a state on disk, which servers send in place of a snapshot. */
+    static final int CHECKPOINT_MAGIC = 0x4243_5031; // "BCP1"
+
     private static final int MAGIC = 0x4253_4E50; // "BSNP"
     private static final int DESCRIPTION_BYTES = 16;
 
@@ -45,6 +50,13 @@ final class SnapshotFormat {
      * @param checksum of everything before the trailer
      */
     record Trailer(long blocks, long dataBytes, long checksum) {}
+
+    /** Whether a stream is at the start of a checkpoint. Consumes nothing. */
+    static boolean isCheckpoint(BufferedInputStream stream) throws IOException {
+        return FormerLog.startsWith(
+                stream,
+                ByteBuffer.allocate(Integer.BYTES).putInt(CHECKPOINT_MAGIC).array());
+    }
 
     static byte[] encodeHeader(SnapshotMetadata metadata) {
         byte[] configuration = metadata.configuration().encode();

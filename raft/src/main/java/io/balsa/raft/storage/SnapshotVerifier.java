@@ -69,7 +69,7 @@ final class SnapshotVerifier {
         String key = SnapshotFiles.keyOf(file);
         return Optional.of(key)
                 .filter(id -> !id.equals(KeyUses.NONE) && !id.equals(SnapshotFiles.UNKNOWN_KEY))
-                .filter(id -> encryption.keys().find(id).isEmpty());
+                .filter(id -> !encryption.hasKey(id));
     }
 
     private void verifyWithoutKey(Path file, String key) {
@@ -135,8 +135,7 @@ final class SnapshotVerifier {
             return;
         }
         try {
-            long firstIndex =
-                    DurableMark.peek(log.resolve(SegmentFiles.MARK)).base().firstIndex();
+            long firstIndex = SegmentedLogStorage.firstIndexIn(log);
             boolean reached = firstIndex == 1
                     || lastEncrypted >= firstIndex - 1
                     || whole.stream()

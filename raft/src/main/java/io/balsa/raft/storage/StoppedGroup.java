@@ -91,7 +91,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
         DataDirectory.Identity host = StoppedNode.ownerOf(path)
                 .orElseThrow(() ->
                         new StorageException("the log of group '" + group + "' is in " + path + ", which is missing"));
-        SharedGroupLogs logs = SharedGroupLogs.open(open(path, host, keys));
+        SharedGroupLogs logs = open(path, host, keys).openSharedLogs();
         closers.push(logs::close);
         return logs;
     }

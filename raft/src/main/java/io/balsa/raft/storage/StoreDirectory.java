@@ -171,7 +171,7 @@ public final class StoreDirectory {
     /** Creates the store as a durable copy of a directory. */
     void copyFrom(Path files) throws IOException {
         PrivateFiles.createDirectories(root);
-        DirectoryRestore.copy(files, store());
+        DurableFiles.copy(files, store());
         syncer.forceDirectory(root);
     }
 

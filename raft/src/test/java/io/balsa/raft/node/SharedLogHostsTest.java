@@ -53,7 +53,7 @@ class SharedLogHostsTest {
 
         Host(NodeId id) {
             this.id = id;
-            logs = SharedGroupLogs.open(directory("logs"));
+            logs = directory("logs").openSharedLogs();
             host = new RaftHost(id, networks.of(id), SystemClock.INSTANCE);
         }
 

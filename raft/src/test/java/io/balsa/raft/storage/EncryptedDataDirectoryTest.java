@@ -303,7 +303,7 @@ class EncryptedDataDirectoryTest {
         for (int life = 0; life < 2; life++) {
             try (DataDirectory host = open(KEYS);
                     DataDirectory orders = open("group", KEYS);
-                    SharedGroupLogs logs = SharedGroupLogs.open(host);
+                    SharedGroupLogs logs = host.openSharedLogs();
                     LogStorage log = orders.openLog(logs, "orders")) {
                 log.append(entries(log.lastIndex() + 1, 100, 1));
                 log.sync();

@@ -12,7 +12,7 @@ class InterruptedGroupLogTest {
     @Test
     void theInterruptedStartOfOneGroupLeavesTheSharedLogOpen(@TempDir Path path) {
         try (DataDirectory directory = DataDirectory.open(path, "shop", NodeId.of("n1"));
-                SharedGroupLogs logs = SharedGroupLogs.open(directory);
+                SharedGroupLogs logs = directory.openSharedLogs();
                 LogStorage other = logs.of("other", "01".repeat(16))) {
             Thread.currentThread().interrupt();
             try (LogStorage starting = logs.of("a", "02".repeat(16))) {

@@ -285,7 +285,7 @@ class KnownPeersTest {
         KnownPeers known = KnownPeers.inMemory();
         Path place = temporary.resolve("place");
         try (DataDirectory directory = DataDirectory.open(place, "shop", B);
-                SharedGroupLogs logs = SharedGroupLogs.open(directory)) {
+                SharedGroupLogs logs = directory.openSharedLogs()) {
             assertThat(logs.storeId()).isEqualTo(directory.storeId());
             NodeIdentity copied = NodeIdentity.ofThisRun("shop", B, directory, "");
             NodeIdentity latest = NodeIdentity.ofThisRun("shop", B, directory, "");

@@ -44,7 +44,7 @@ class ReplacedReplicasTest {
     @BeforeEach
     void open() {
         directory = DataDirectory.open(GroupLayout.logsOf(host), "shop", SELF);
-        logs = SharedGroupLogs.open(directory.useKeys(EncryptionKeys.NONE));
+        logs = directory.useKeys(EncryptionKeys.NONE).openSharedLogs();
         DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::measureSpace, claimedBytes);
         replaced =
                 new ReplacedReplicas(host, logs, EncryptionKeys.NONE, space, () -> TimeUnit.SECONDS.toNanos(seconds));

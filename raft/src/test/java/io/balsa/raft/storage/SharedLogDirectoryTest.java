@@ -36,7 +36,7 @@ class SharedLogDirectoryTest {
     private void fill() {
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host);
+                SharedGroupLogs logs = host.openSharedLogs();
                 LogStorage log = orders.openLog(logs, "orders")) {
             log.append(entries(1, 5, 1));
             log.sync();
@@ -57,7 +57,7 @@ class SharedLogDirectoryTest {
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
                 DataDirectory stock = directory("stock");
-                SharedGroupLogs logs = SharedGroupLogs.open(host, LogStorageKind.SEGMENT);
+                SharedGroupLogs logs = host.openSharedLogs(LogStorageKind.SEGMENT);
                 LogStorage log = orders.openLog(logs, "orders");
                 LogStorage other = stock.openLog(logs, "stock")) {
             assertThat(log.read(1, 5, Long.MAX_VALUE)).isEqualTo(entries(1, 5, 1));
@@ -72,7 +72,7 @@ class SharedLogDirectoryTest {
         fill();
         try (DataDirectory orders = directory("orders")) {
             refuses(orders::openLog, "has its log in the shared log with store id ");
-            refuses(() -> SharedGroupLogs.open(orders), "is that of group 'orders'");
+            refuses(() -> orders.openSharedLogs(), "is that of group 'orders'");
         }
         try (DataDirectory host = directory("host")) {
             refuses(host::openLog, "holds the logs of many groups");
@@ -88,11 +88,11 @@ class SharedLogDirectoryTest {
                 log.sync();
             }
             try (DataDirectory host = directory("host");
-                    SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                    SharedGroupLogs logs = host.openSharedLogs()) {
                 refuses(() -> own.openLog(logs, "own"), "has a log of its own");
                 assertThat(logs.groups()).doesNotContain("own");
             }
-            refuses(() -> SharedGroupLogs.open(own), "has a log of its own");
+            refuses(() -> own.openSharedLogs(), "has a log of its own");
             try (LogStorage log = own.openLog()) {
                 assertThat(log.lastIndex()).isEqualTo(5);
             }
@@ -106,7 +106,7 @@ class SharedLogDirectoryTest {
         delete(temporary.resolve("orders"));
         try (DataDirectory host = directory("host");
                 DataDirectory wiped = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                SharedGroupLogs logs = host.openSharedLogs()) {
             refuses(() -> wiped.openLog(logs, "orders"), "belongs to the data directory with store id");
             logs.remove("orders");
             try (LogStorage log = wiped.openLog(logs, "orders")) {
@@ -122,13 +122,13 @@ class SharedLogDirectoryTest {
         fill();
         try (DataDirectory other = directory("other");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(other)) {
+                SharedGroupLogs logs = other.openSharedLogs()) {
             refuses(() -> orders.openLog(logs, "orders"), "has its log in the shared log with store id");
         }
         delete(temporary.resolve("host"));
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                SharedGroupLogs logs = host.openSharedLogs()) {
             refuses(() -> orders.openLog(logs, "orders"), "whose store id is " + host.storeId());
             assertThat(logs.groups()).isEmpty();
         }
@@ -139,7 +139,7 @@ class SharedLogDirectoryTest {
         fill();
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                SharedGroupLogs logs = host.openSharedLogs()) {
             refuses(() -> orders.openLog(logs, "stock"), "is that of group 'orders', not of 'stock'");
             logs.remove("orders");
             refuses(() -> orders.openLog(logs, "orders"), "has no log of group 'orders'");
@@ -152,12 +152,12 @@ class SharedLogDirectoryTest {
     void anInterruptedFirstOpenIsRepeated() throws IOException {
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                SharedGroupLogs logs = host.openSharedLogs()) {
             logs.of("orders", orders.storeId()).close();
         }
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host);
+                SharedGroupLogs logs = host.openSharedLogs();
                 LogStorage log = orders.openLog(logs, "orders")) {
             assertThat(log.lastIndex()).isZero();
         }
@@ -189,7 +189,7 @@ class SharedLogDirectoryTest {
     void groupNamesWithControlCharactersAreRefused() {
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                SharedGroupLogs logs = host.openSharedLogs()) {
             for (String name : new String[] {"", "a\nb", "x".repeat(65), "\ud800"}) {
                 assertThatThrownBy(() -> orders.openLog(logs, name)).isInstanceOf(IllegalArgumentException.class);
             }
@@ -197,7 +197,7 @@ class SharedLogDirectoryTest {
         }
         try (DataDirectory host = directory("host");
                 DataDirectory orders = directory("orders");
-                SharedGroupLogs logs = SharedGroupLogs.open(host)) {
+                SharedGroupLogs logs = host.openSharedLogs()) {
             orders.openLog(logs, "Bücher = books").close();
         }
     }

@@ -17,15 +17,12 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
     private static final String NO_SPACE = "not enough disk space";
     private static final AtomicLong CLAIMED_IN_PROCESS = new AtomicLong();
 
-    DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes) {
-        this(totalBytes, usableBytes, claimedBytes, SpareCopies.NONE);
-    }
-
     static DiskSpace of(Path directory) {
         return new DiskSpace(
                 () -> directory.toFile().getTotalSpace(),
                 () -> directory.toFile().getUsableSpace(),
-                CLAIMED_IN_PROCESS);
+                CLAIMED_IN_PROCESS,
+                SpareCopies.NONE);
     }
 
     DiskSpace with(SpareCopies copies) {

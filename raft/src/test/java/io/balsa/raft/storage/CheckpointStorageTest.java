@@ -72,7 +72,7 @@ class CheckpointStorageTest {
         }
 
         void start() {
-            DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::usableBytes, claimedBytes);
+            DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::usableBytes, claimedBytes, SpareCopies.NONE);
             machine = new DiskMachine<>(Store::new, new StoreDirectory(root, this, space), "group", "rebuild it");
             storage = (CheckpointStorage) machine.open(log, markers);
             storage.attach(new Checkpoints.Node(() -> nowNanos, () -> {}, () -> isSnapshotDue = true, Runnable::run));

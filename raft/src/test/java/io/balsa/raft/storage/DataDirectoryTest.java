@@ -207,7 +207,7 @@ class DataDirectoryTest {
         Path identity = path().resolve("node.properties");
         Files.delete(identity);
         assertRefused(Reason.DAMAGED, this::open, identity.toString());
-        for (Path segment : SegmentFiles.list(path().resolve("log")).values()) {
+        for (Path segment : LogImages.segments(path().resolve("log")).values()) {
             Files.delete(segment);
         }
         assertRefused(Reason.DAMAGED, this::open, identity.toString());

@@ -135,7 +135,7 @@ class EncryptedDataDirectoryTest {
                     new SnapshotDescription(metadata(200), snapshot.sizeBytes(), snapshot.checksum()))) {
                 store(receiving, sent, sent.length / 2);
             }
-            assertThat(content().keySet()).anyMatch(file -> file.endsWith(SnapshotFiles.INCOMING_PART));
+            assertThat(content().keySet()).anyMatch(file -> file.endsWith("incoming.part"));
         }
         assertThat(hasValues()).isFalse();
     }
@@ -204,7 +204,7 @@ class EncryptedDataDirectoryTest {
     @Test
     void damageIsNotTakenForAWrongKey() throws IOException {
         append(KEYS, 10);
-        Path segment = SegmentFiles.list(temporary.resolve("n1").resolve("log"))
+        Path segment = LogImages.segments(temporary.resolve("n1").resolve("log"))
                 .firstEntry()
                 .getValue();
         LogImages.flipBit(segment, 8 * 200);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.zip.CRC32C;
 
@@ -225,5 +226,34 @@ final class LogImages implements Syncer {
             }
             return entries;
         }
+    }
+
+    static NavigableMap<Integer, Path> segments(Path log) throws IOException {
+        return SegmentFiles.list(log);
+    }
+
+    static Path sealedSegment(Path log, int number) {
+        return SegmentFiles.sealed(log, number);
+    }
+
+    /** The position of the last record in a segment, or of the first damaged one. */
+    static long lastRecordIn(Path segment) throws IOException {
+        try (FileChannel channel = FileChannel.open(segment)) {
+            SegmentScanner scanner = new SegmentScanner(channel, salt(segment.getParent()));
+            long last = 0;
+            try {
+                for (var record = scanner.next(); record != null; record = scanner.next()) {
+                    last = record.position();
+                }
+            } catch (DamagedRecordException e) {
+                return scanner.examined();
+            }
+            return last;
+        }
+    }
+
+    /** The payload with which a shared log stores entries of a group. */
+    static byte[] recordOfGroup(int number, List<LogEntry> entries) {
+        return GroupRecord.encode(new GroupRecord.Append(number, entries));
     }
 }

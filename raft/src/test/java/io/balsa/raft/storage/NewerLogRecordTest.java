@@ -26,7 +26,7 @@ class NewerLogRecordTest {
             log.append(List.of(new LogEntry(1, 1, EntryType.COMMAND, 0, new byte[8])));
             log.sync();
         }
-        Path log = data.resolve(DataDirectory.LOG);
+        Path log = data.resolve("log");
         Path segment = SegmentFiles.list(log).firstEntry().getValue();
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
         int start = 0;

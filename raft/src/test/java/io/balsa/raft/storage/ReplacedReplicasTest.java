@@ -10,6 +10,7 @@ import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +46,7 @@ class ReplacedReplicasTest {
     void open() {
         directory = DataDirectory.open(GroupLayout.logsOf(host), "shop", SELF);
         logs = directory.useKeys(EncryptionKeys.NONE).openSharedLogs();
-        DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::measureSpace, claimedBytes);
+        DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::measureSpace, claimedBytes, SpareCopies.NONE);
         replaced =
                 new ReplacedReplicas(host, logs, EncryptionKeys.NONE, space, () -> TimeUnit.SECONDS.toNanos(seconds));
     }
@@ -195,7 +196,13 @@ class ReplacedReplicasTest {
     void aPartialCopyIsDeletedAndGivingUpTheReplicaClearsTheProblem() throws IOException {
         replace("used");
         createReplica("used");
-        beforeCopy = () -> StoreDirectory.deleteQuietly(host.resolve("group-a"));
+        beforeCopy = () -> {
+            try {
+                StoreDirectory.delete(host.resolve("group-a"));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
         assertThatThrownBy(() -> replaced.add("a")).isInstanceOf(StorageException.class);
         assertThat(host.resolve("replaced/group-a").toFile().list()).containsExactly("earlier");
 

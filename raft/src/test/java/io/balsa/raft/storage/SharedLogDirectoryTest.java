@@ -233,7 +233,7 @@ class SharedLogDirectoryTest {
     void aSharedLogInWhichAGroupHasAGapIsFoundDamaged() {
         try (DataDirectory host = directory("host");
                 LogStorage journal = host.openForGroups(LogStorageKind.SEGMENT, LogOptions.DEFAULT)) {
-            byte[] record = GroupRecord.encode(new GroupRecord.Append(1, entries(3, 2, 1)));
+            byte[] record = LogImages.recordOfGroup(1, entries(3, 2, 1));
             journal.append(List.of(new LogEntry(1, 1, EntryType.COMMAND, 0, record)));
             journal.sync();
         }

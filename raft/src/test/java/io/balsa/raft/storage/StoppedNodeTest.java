@@ -10,11 +10,9 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,47 +122,27 @@ class StoppedNodeTest {
     @Test
     @Tag("case-30")
     void damageToAnAcknowledgedRecordIsNamed() throws IOException {
-        Path segment = SegmentFiles.list(log()).firstEntry().getValue();
-        LogImages.flipBit(segment, (SegmentScannerPositions.last(segment) + 60) * 8);
+        Path segment = LogImages.segments(log()).firstEntry().getValue();
+        LogImages.flipBit(segment, (LogImages.lastRecordIn(segment) + 60) * 8);
         LogReport report = verifyLog();
         assertThat(report.damages()).singleElement().satisfies(damage -> {
             assertThat(damage.file()).isEqualTo(segment);
-            assertThat(damage.position()).isEqualTo(SegmentScannerPositions.last(segment));
+            assertThat(damage.position()).isEqualTo(LogImages.lastRecordIn(segment));
         });
-    }
-
-    /** The positions of the records in a segment, also of damaged ones. */
-    private static final class SegmentScannerPositions {
-        private SegmentScannerPositions() {}
-
-        static long last(Path segment) throws IOException {
-            try (FileChannel channel = FileChannel.open(segment)) {
-                SegmentScanner scanner = new SegmentScanner(channel, LogImages.salt(segment.getParent()));
-                long last = 0;
-                try {
-                    for (var record = scanner.next(); record != null; record = scanner.next()) {
-                        last = record.position();
-                    }
-                } catch (DamagedRecordException e) {
-                    return scanner.examined();
-                }
-                return last;
-            }
-        }
     }
 
     @Test
     @Tag("case-33")
     void missingFilesAreNamed() throws IOException {
-        Path segment = SegmentFiles.list(log()).firstEntry().getValue();
+        Path segment = LogImages.segments(log()).firstEntry().getValue();
         Files.delete(segment);
         assertThat(verifyLog().damages()).singleElement().satisfies(damage -> {
-            assertThat(damage.file()).isEqualTo(SegmentFiles.sealed(log(), 1));
+            assertThat(damage.file()).isEqualTo(LogImages.sealedSegment(log(), 1));
             assertThat(damage.what()).startsWith("the file is missing: ").contains("were acknowledged");
         });
-        Files.delete(log().resolve(SegmentFiles.MARK));
+        Files.delete(log().resolve("mark"));
         assertThat(verifyLog().damages()).singleElement().satisfies(damage -> assertThat(damage.file())
-                .isEqualTo(log().resolve(SegmentFiles.MARK)));
+                .isEqualTo(log().resolve("mark")));
     }
 
     @Test
@@ -174,8 +152,8 @@ class StoppedNodeTest {
                 LogStorage log = directory.openLog()) {
             log.append(entries(110, 3, 3));
         }
-        Path segment = SegmentFiles.list(log()).lastEntry().getValue();
-        LogImages.flipBit(segment, (SegmentScannerPositions.last(segment) + 60) * 8);
+        Path segment = LogImages.segments(log()).lastEntry().getValue();
+        LogImages.flipBit(segment, (LogImages.lastRecordIn(segment) + 60) * 8);
         LogReport report = verifyLog();
         assertThat(report.damages()).isEmpty();
         assertThat(report.notes()).singleElement().asString().contains(segment.toString());
@@ -212,7 +190,11 @@ class StoppedNodeTest {
             log.reset(latest.metadata().index() + 1);
         }
         assertThat(verifySnapshots().damages()).isEmpty();
-        Path file = SnapshotFiles.published(path().resolve("snapshots"), latest.metadata());
+        Path file = verifySnapshots().whole().stream()
+                .filter(whole -> whole.description().equals(latest))
+                .findFirst()
+                .orElseThrow()
+                .file();
         LogImages.flipBit(file, 8 * Files.size(file) - 1);
         // Renames the snapshot, as the failed start of a node does.
         FileSnapshotStorage.open(path().resolve("snapshots")).close();

@@ -92,7 +92,7 @@ public final class ClientCodec {
         return common != null ? common.content() : fromFrame(Frames.parse(ClientResponseFrame.parser(), bytes));
     }
 
-    static ClientRequestFrame toFrame(long correlationId, ClientRequest request) {
+    public static ClientRequestFrame toFrame(long correlationId, ClientRequest request) {
         if (request instanceof ClientRequest.Forward forward) {
             return toFrame(correlationId, forward.request()).toBuilder()
                     .setForward(true)
@@ -138,7 +138,7 @@ public final class ClientCodec {
         return frame.build();
     }
 
-    static ClientRequest fromFrame(ClientRequestFrame frame) throws MalformedFrameException {
+    public static ClientRequest fromFrame(ClientRequestFrame frame) throws MalformedFrameException {
         ClientRequest request = requestOf(frame);
         return frame.getForward() && ClientRequest.Forward.allows(request)
                 ? new ClientRequest.Forward(request)
@@ -207,7 +207,7 @@ public final class ClientCodec {
                 fromProto(consistency), notNegative(minIndex, "minimal index"), query, timeoutMillis, trace));
     }
 
-    static ClientResponseFrame toFrame(long correlationId, ClientResponse response) {
+    public static ClientResponseFrame toFrame(long correlationId, ClientResponse response) {
         ClientResponseFrame.Builder frame = ClientResponseFrame.newBuilder().setCorrelationId(correlationId);
         if (response instanceof ClientResponse.Applied r) {
             frame.setApplied(
@@ -271,7 +271,7 @@ public final class ClientCodec {
                 : new ClientResponse.Invalid(invalid.getReason());
     }
 
-    static ClientResponse fromFrame(ClientResponseFrame frame) throws MalformedFrameException {
+    public static ClientResponse fromFrame(ClientResponseFrame frame) throws MalformedFrameException {
         return switch (frame.getResponseCase()) {
             case APPLIED ->
                 new ClientResponse.Applied(

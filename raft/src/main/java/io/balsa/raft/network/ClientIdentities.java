@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
  * the port for clients: a certificate that is valid for servers, and whose common name is that of a member. The use alone proves
  * nothing, since many authorities issue all certificates for servers and clients. A client with credentials is the user whom they name.
  */
-final class ClientIdentities {
+public final class ClientIdentities {
     /** Set for a client at the port for nodes that has not shown the certificate of one. */
-    static final AttributeKey<Boolean> IS_OUTSIDER = AttributeKey.valueOf(ClientIdentities.class, "outsider");
+    public static final AttributeKey<Boolean> IS_OUTSIDER = AttributeKey.valueOf(ClientIdentities.class, "outsider");
 
     private ClientIdentities() {}
 

@@ -24,11 +24,11 @@ public enum ClientPurpose {
         return reserve;
     }
 
-    Hello.Purpose inHello() {
+    public Hello.Purpose inHello() {
         return inHello;
     }
 
-    static ClientPurpose of(Hello hello) {
+    public static ClientPurpose of(Hello hello) {
         for (ClientPurpose purpose : values()) {
             if (purpose.inHello == hello.getPurpose()) {
                 return purpose;

@@ -18,9 +18,9 @@ import java.io.UncheckedIOException;
  * same as those of the generated code. Frames that another encoder wrote differently, such as with another order of fields, are read by
  * the generated code, and so are all other frames.
  */
-final class CommonFrames {
+public final class CommonFrames {
     /** Stands for the size of a frame that the generated code must write. */
-    static final int NOT_COMMON = -1;
+    public static final int NOT_COMMON = -1;
 
     private static final int VARINT = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -28,12 +28,12 @@ final class CommonFrames {
     private CommonFrames() {}
 
     /** A request or a response, with the correlation id by which a client matches them. */
-    record Numbered<T>(long id, T content) {}
+    public record Numbered<T>(long id, T content) {}
 
     // ---- writing ---------------------------------------------------------------------------------------------------
 
     /** The size of the frame of a request in bytes, or {@link #NOT_COMMON}. */
-    static int size(long id, ClientRequest request) {
+    public static int size(long id, ClientRequest request) {
         int body = bodySize(request);
         return body == NOT_COMMON
                 ? NOT_COMMON
@@ -41,7 +41,7 @@ final class CommonFrames {
     }
 
     /** The size of the frame of a response in bytes, or {@link #NOT_COMMON}. */
-    static int size(long id, ClientResponse response) {
+    public static int size(long id, ClientResponse response) {
         int body = bodySize(response);
         return body == NOT_COMMON
                 ? NOT_COMMON
@@ -96,7 +96,7 @@ final class CommonFrames {
      *
      * @param output has exactly the space that {@link #size(long, ClientRequest)} returns
      */
-    static void write(CodedOutputStream output, long id, ClientRequest request) {
+    public static void write(CodedOutputStream output, long id, ClientRequest request) {
         try {
             writeNumber(output, ClientRequestFrame.CORRELATION_ID_FIELD_NUMBER, id);
             if (request instanceof ClientRequest.Propose propose) {
@@ -130,7 +130,7 @@ final class CommonFrames {
      *
      * @param output has exactly the space that {@link #size(long, ClientResponse)} returns
      */
-    static void write(CodedOutputStream output, long id, ClientResponse response) {
+    public static void write(CodedOutputStream output, long id, ClientResponse response) {
         try {
             writeNumber(output, ClientResponseFrame.CORRELATION_ID_FIELD_NUMBER, id);
             if (response instanceof ClientResponse.Applied applied) {
@@ -193,7 +193,7 @@ final class CommonFrames {
      *
      * @return null if the generated code must read the frame
      */
-    static Numbered<ClientRequest> readRequest(byte[] bytes, int length) {
+    public static Numbered<ClientRequest> readRequest(byte[] bytes, int length) {
         try {
             return new Reader(bytes, length).request();
         } catch (MalformedFrameException | InvalidProtocolBufferException leftToGeneratedCode) {
@@ -208,7 +208,7 @@ final class CommonFrames {
      *
      * @return null if the generated code must read the frame
      */
-    static Numbered<ClientResponse> readResponse(byte[] bytes, int length) {
+    public static Numbered<ClientResponse> readResponse(byte[] bytes, int length) {
         try {
             return new Reader(bytes, length).response();
         } catch (MalformedFrameException | InvalidProtocolBufferException leftToGeneratedCode) {

@@ -17,7 +17,7 @@ public final class ConnectFailure {
     }
 
     /** The operating system or the network reported the failure. */
-    static String of(Throwable cause, long timeoutMillis) {
+    public static String of(Throwable cause, long timeoutMillis) {
         String message = Sockets.reasonOf(cause);
         if (cause instanceof ConnectTimeoutException) {
             return "no answer within " + inWords(timeoutMillis);
@@ -30,7 +30,7 @@ public final class ConnectFailure {
         return message;
     }
 
-    static String ofUnknownHost(String host) {
+    public static String ofUnknownHost(String host) {
         return "no such host: " + host;
     }
 
@@ -39,7 +39,7 @@ public final class ConnectFailure {
      *
      * @param text the reason that it gave, without control characters
      */
-    static String ofRefusal(HelloReply reply, String text) {
+    public static String ofRefusal(HelloReply reply, String text) {
         return reply.getVerdict() == HelloReply.Verdict.WRONG_CLUSTER
                 ? "it belongs to another cluster, '" + Frames.printable(reply.getClusterId()) + "'"
                 : "it refuses this node: " + text;

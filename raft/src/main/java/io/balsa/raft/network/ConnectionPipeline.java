@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
  * <p>{@link Tls} comes first, if it is used. {@link IdleCheck} reports a silent connection, {@link FrameDecoder} splits the bytes into frames, and the handshake replaces itself
  * by the handler for the frames that follow.
  */
-final class ConnectionPipeline {
+public final class ConnectionPipeline {
     private ConnectionPipeline() {}
 
     /**
@@ -23,7 +23,7 @@ final class ConnectionPipeline {
      * @param idleTimeoutMillis the other side must send something in each period of this length
      * @param tlsWork computes the keys and checks the certificates
      */
-    static void ofListener(
+    public static void ofListener(
             Channel channel,
             Tls tls,
             TlsPort port,
@@ -40,7 +40,8 @@ final class ConnectionPipeline {
      * @param host the host that the certificate of the other side must name
      * @param idleTimeoutMillis the other side must send something in each period of this length
      */
-    static void ofDialer(Channel channel, Tls tls, String host, long idleTimeoutMillis, HandshakeDialer handshake) {
+    public static void ofDialer(
+            Channel channel, Tls tls, String host, long idleTimeoutMillis, HandshakeDialer handshake) {
         tls.addToDialer(channel.pipeline(), host);
         add(channel.pipeline(), idleTimeoutMillis, handshake);
     }
@@ -58,7 +59,7 @@ final class ConnectionPipeline {
      */
     // A connection that can't be moved is closed.
     @SuppressWarnings("FutureReturnValueIgnored")
-    static CompletableFuture<Void> move(Channel channel, EventLoop loop, long idleTimeoutMillis) {
+    public static CompletableFuture<Void> move(Channel channel, EventLoop loop, long idleTimeoutMillis) {
         CompletableFuture<Void> moved = new CompletableFuture<>();
         ChannelPipeline pipeline = channel.pipeline();
         // Its timer belongs to the old loop.
@@ -78,7 +79,7 @@ final class ConnectionPipeline {
     /**
      * From now on, only whole frames count as a sign of life. A client that sends single bytes can't keep its connection open then. Between servers every byte counts, since a large frame may take longer than the timeout.
      */
-    static void countOnlyFrames(Channel channel, long idleTimeoutMillis) {
+    public static void countOnlyFrames(Channel channel, long idleTimeoutMillis) {
         ChannelPipeline pipeline = channel.pipeline();
         if (pipeline.get(IdleCheck.class) != null) {
             pipeline.remove(IdleCheck.class);

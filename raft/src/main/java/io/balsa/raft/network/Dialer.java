@@ -10,11 +10,15 @@ import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /** Opens TCP connections, for servers and for clients. {@link Listener} accepts them. */
-final class Dialer {
+public final class Dialer {
     private Dialer() {}
 
-    /** @param initializer adds the handlers of the connection, see {@link ConnectionPipeline} */
-    static ChannelFuture connect(
+    /**
+     * Starts to connect to a resolved address.
+     *
+     * @param initializer adds the handlers of the connection, see {@link ConnectionPipeline}
+     */
+    public static ChannelFuture connect(
             EventLoop loop, InetSocketAddress address, long timeoutMillis, Consumer<SocketChannel> initializer) {
         return bootstrap(loop, timeoutMillis, initializer).connect(address);
     }

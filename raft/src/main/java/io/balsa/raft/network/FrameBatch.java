@@ -13,7 +13,7 @@ import java.util.Arrays;
  * Collects frames that are sent in one buffer with one write. A write costs more than encoding a small frame. Each thread has one batch,
  * which is empty after each use. Not thread-safe.
  */
-final class FrameBatch {
+public final class FrameBatch {
     /** From this size on, the batch should be written. */
     private static final int FULL_BYTES = 64 << 10;
 
@@ -29,12 +29,12 @@ final class FrameBatch {
     private int size;
 
     /** The batch of the calling thread. */
-    static FrameBatch ofThread() {
+    public static FrameBatch ofThread() {
         return OF_THREAD.get();
     }
 
     /** Adds a frame. The caller writes exactly {@code contentBytes} bytes to the result before it adds the next frame. */
-    CodedOutputStream add(int contentBytes) {
+    public CodedOutputStream add(int contentBytes) {
         int begin = size + FrameDecoder.LENGTH_BYTES;
         int end = Math.addExact(begin, contentBytes);
         if (end > bytes.length) {
@@ -47,7 +47,7 @@ final class FrameBatch {
         return CodedOutputStream.newInstance(bytes, begin, contentBytes);
     }
 
-    void add(MessageLite message) {
+    public void add(MessageLite message) {
         try {
             CodedOutputStream output = add(message.getSerializedSize());
             message.writeTo(output);
@@ -61,28 +61,28 @@ final class FrameBatch {
         return size == 0;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return size >= FULL_BYTES;
     }
 
     /** Empties the batch into a buffer. The caller must write or release it. */
-    ByteBuf take(ByteBufAllocator allocator) {
+    public ByteBuf take(ByteBufAllocator allocator) {
         ByteBuf buffer = copy(allocator, 0, size);
         clear();
         return buffer;
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
     /** Copies a part of the batch into a buffer. The caller must write or release it. */
-    ByteBuf copy(ByteBufAllocator allocator, int offset, int length) {
+    public ByteBuf copy(ByteBufAllocator allocator, int offset, int length) {
         return allocator.ioBuffer(length).writeBytes(bytes, offset, length);
     }
 
     /** Drops all frames, and the memory of an unusually large batch. */
-    void clear() {
+    public void clear() {
         size = 0;
         if (bytes.length > 2 * FULL_BYTES) {
             bytes = new byte[MIN_BYTES];

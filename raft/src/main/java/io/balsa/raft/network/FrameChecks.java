@@ -3,11 +3,15 @@ package io.balsa.raft.network;
 import io.balsa.raft.core.NodeId;
 
 /** Checks of single fields that clients and servers share. */
-final class FrameChecks {
+public final class FrameChecks {
     private FrameChecks() {}
 
-    /** @param whatIsWrong completes the sentence "the other side sent …" */
-    static void require(boolean condition, String whatIsWrong) throws MalformedFrameException {
+    /**
+     * Rejects the frame unless the condition holds.
+     *
+     * @param whatIsWrong completes the sentence "the other side sent …"
+     */
+    public static void require(boolean condition, String whatIsWrong) throws MalformedFrameException {
         if (!condition) {
             throw new MalformedFrameException(whatIsWrong);
         }
@@ -21,7 +25,7 @@ final class FrameChecks {
         return value;
     }
 
-    static NodeId nodeId(String value) throws MalformedFrameException {
+    public static NodeId nodeId(String value) throws MalformedFrameException {
         try {
             return new NodeId(value);
         } catch (IllegalArgumentException e) {

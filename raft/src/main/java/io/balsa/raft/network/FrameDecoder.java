@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Splits the bytes of a connection into frames. A frame is a length of four bytes, followed by that many bytes of content. */
-final class FrameDecoder extends ChannelInboundHandlerAdapter {
-    static final int LENGTH_BYTES = 4;
+public final class FrameDecoder extends ChannelInboundHandlerAdapter {
+    public static final int LENGTH_BYTES = 4;
 
     /** The first two bytes of a TLS handshake: the type of the record and the major version. */
     private static final int TLS_HANDSHAKE = 0x1603;
@@ -28,7 +28,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
             .collect(Collectors.toUnmodifiableSet());
 
     /** Gathers a frame that arrives in several reads. */
-    interface Partial {
+    public interface Partial {
         /**
          * Reads the bytes of this frame from a buffer. Does not release the buffer.
          *
@@ -62,22 +62,22 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private boolean ended;
 
     /** Accepts frames of the size of a handshake, until {@link #setMaxFrameBytes} is called. */
-    FrameDecoder() {
+    public FrameDecoder() {
         this.maxFrameBytes = Handshake.MAX_FRAME_BYTES;
     }
 
     /** Accepts larger frames, after the handshake. Called on the event loop. */
-    void setMaxFrameBytes(int maxFrameBytes) {
+    public void setMaxFrameBytes(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }
 
     /** Gathers later frames in objects that the function makes from their length. Called on the event loop. */
-    void gatherBy(IntFunction<Partial> newPartials) {
+    public void gatherBy(IntFunction<Partial> newPartials) {
         partials = newPartials;
     }
 
     /** Passes on later frames as {@link SmallFrames} where they are whole and small. Called on the event loop. */
-    void joinSmallFrames() {
+    public void joinSmallFrames() {
         joinsSmallFrames = true;
     }
 
@@ -100,12 +100,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
      * Passes on no frame after the present one until {@link #resume}. The owner also stops reading from the connection, since the bytes
      * that arrive are kept. Called on the event loop.
      */
-    void suspend() {
+    public void suspend() {
         suspended = !ended;
     }
 
     /** Passes on the frames that have arrived since {@link #suspend}. Called on the event loop. */
-    void resume() {
+    public void resume() {
         suspended = false;
         try {
             splitWaiting(ownContext);

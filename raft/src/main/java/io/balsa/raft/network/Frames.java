@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Writes Protobuf messages as frames for a {@link FrameDecoder}, and reads the content of such frames. */
-final class Frames {
+public final class Frames {
     /** Messages of Balsa are nested three levels deep. Much deeper ones would exhaust the stack (case 86). */
     private static final int RECURSION_LIMIT = 16;
 
@@ -24,7 +24,7 @@ final class Frames {
     private Frames() {}
 
     /** The frame of a message. The caller must write or release it. */
-    static ByteBuf encode(ByteBufAllocator allocator, MessageLite message) {
+    public static ByteBuf encode(ByteBufAllocator allocator, MessageLite message) {
         int size = message.getSerializedSize();
         ByteBuf frame = allocator.ioBuffer(FrameDecoder.LENGTH_BYTES + size);
         boolean whole = false;
@@ -40,7 +40,7 @@ final class Frames {
     }
 
     /** Appends the frame of a message to a buffer. */
-    static void write(MessageLite message, ByteBuf target) {
+    public static void write(MessageLite message, ByteBuf target) {
         int size = message.getSerializedSize();
         target.ensureWritable(FrameDecoder.LENGTH_BYTES + size).writeInt(size);
         CodedOutputStream output = CodedOutputStream.newInstance(target.nioBuffer(target.writerIndex(), size));
@@ -54,12 +54,12 @@ final class Frames {
     }
 
     /** Parses the content of a frame. Does not release the frame. */
-    static <T extends MessageLite> T decode(Parser<T> parser, ByteBuf frame) throws MalformedFrameException {
+    public static <T extends MessageLite> T decode(Parser<T> parser, ByteBuf frame) throws MalformedFrameException {
         return parse(parser, ByteBufUtil.getBytes(frame));
     }
 
     /** Parses a message within the limits for messages from outside. The result keeps the array, so the caller must not change it. */
-    static <T extends MessageLite> T parse(Parser<T> parser, byte[] bytes) throws MalformedFrameException {
+    public static <T extends MessageLite> T parse(Parser<T> parser, byte[] bytes) throws MalformedFrameException {
         try {
             CodedInputStream input = CodedInputStream.newInstance(bytes);
             input.setRecursionLimit(RECURSION_LIMIT);
@@ -79,12 +79,12 @@ final class Frames {
     }
 
     /** A name that another side sent, shortened and without control characters, for one line of a log. */
-    static String printable(String name) {
+    public static String printable(String name) {
         return printable(name, MAX_SHOWN_LENGTH);
     }
 
     /** The same for explanations, which may be longer since their last sentence says what to do. */
-    static String printableText(String text) {
+    public static String printableText(String text) {
         return printable(text, MAX_SHOWN_TEXT_LENGTH);
     }
 

@@ -36,7 +36,7 @@ public final class GroupClients {
     private static final Log LOG = Log.of(GroupClients.class);
 
     /** In place of a group's name, asks for a connection that selects the group of each request. */
-    static final String ALL_GROUPS = "*";
+    public static final String ALL_GROUPS = "*";
 
     private static final String GROUPS_ONLY =
             "this server replicates an application's own state, and takes no clients of a coordination cluster";
@@ -173,7 +173,7 @@ public final class GroupClients {
         return onlyGroup.isEmpty() ? HelloReply.Serves.MANY_GROUPS : HelloReply.Serves.ONE_GROUP;
     }
 
-    CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {
+    public CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {
         return admit(hello, channel)
                 .thenApply(made -> new HandshakeAcceptor.Decision(
                         made.peer(),
@@ -199,7 +199,7 @@ public final class GroupClients {
      * Where the TLS handshake of a new connection computes. After a leader change every forwarded client reconnects, and hundreds of
      * handshakes on the thread of this port would delay its heartbeats.
      */
-    Executor tlsWork() {
+    public Executor tlsWork() {
         NetworkThreads threads = forForwarded;
         return threads == null ? ImmediateExecutor.INSTANCE : threads.nextLoop();
     }

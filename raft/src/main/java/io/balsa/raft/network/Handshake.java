@@ -15,15 +15,19 @@ import java.util.OptionalInt;
  * The first frames of every connection, see {@code handshake.proto}: the part that clients and servers share. {@link PeerHandshake} has the
  * rest.
  */
-final class Handshake {
-    static final int MAX_FRAME_BYTES = TransportLimits.MIN_FRAME_BYTES;
+public final class Handshake {
+    public static final int MAX_FRAME_BYTES = TransportLimits.MIN_FRAME_BYTES;
 
     private static final int MAGIC = 0x42414c53;
 
     private Handshake() {}
 
-    /** @param group the wanted group, at a port that serves several; empty elsewhere */
-    static Hello clientHello(
+    /**
+     * The first frame of a client.
+     *
+     * @param group the wanted group, at a port that serves several; empty elsewhere
+     */
+    public static Hello clientHello(
             String clusterId, String group, Optional<Credentials> credentials, ProtocolVersions versions) {
         Hello.Builder hello = hello(versions)
                 .setKind(Hello.Kind.CLIENT)
@@ -38,23 +42,23 @@ final class Handshake {
      *
      * @throws IllegalArgumentException if they can't be those of any user
      */
-    static Optional<Credentials> credentials(Hello hello) {
+    public static Optional<Credentials> credentials(Hello hello) {
         return hello.getUser().isEmpty() && hello.getSecret().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Credentials(hello.getUser(), hello.getSecret()));
     }
 
     /** The fields that every Hello has. */
-    static Hello.Builder hello(ProtocolVersions versions) {
+    public static Hello.Builder hello(ProtocolVersions versions) {
         return Hello.newBuilder().setMagic(MAGIC).setMinVersion(versions.min()).setMaxVersion(versions.max());
     }
 
     /** Fails if the other side does not speak this protocol at all. It gets no answer then. */
-    static void checkMagic(Hello hello) throws MalformedFrameException {
+    public static void checkMagic(Hello hello) throws MalformedFrameException {
         FrameChecks.require(hello.getMagic() == MAGIC, "a first frame of another protocol");
     }
 
-    static HelloReply refuse(NodeIdentity self, HelloReply.Verdict verdict, String reason) {
+    public static HelloReply refuse(NodeIdentity self, HelloReply.Verdict verdict, String reason) {
         return reply(self, verdict).setReason(reason).build();
     }
 
@@ -77,7 +81,7 @@ final class Handshake {
      * @param expected the kind that this port is for
      * @return WELCOME with the protocol version of the connection, or the refusal
      */
-    static HelloReply judge(Hello hello, Hello.Kind expected, NodeIdentity self, ProtocolVersions versions) {
+    public static HelloReply judge(Hello hello, Hello.Kind expected, NodeIdentity self, ProtocolVersions versions) {
         OptionalInt version = versions.newestCommon(hello.getMinVersion(), hello.getMaxVersion());
         if (version.isEmpty()) {
             return refuse(
@@ -114,10 +118,10 @@ final class Handshake {
      * @param clientAddress {@code host:port} where the server accepts clients; empty if unknown
      * @param reply all that the server sent
      */
-    record Welcome(int version, String clusterId, NodeId nodeId, String clientAddress, HelloReply reply) {}
+    public record Welcome(int version, String clusterId, NodeId nodeId, String clientAddress, HelloReply reply) {}
 
     /** Reads and checks a reply with verdict WELCOME. */
-    static Welcome readWelcome(HelloReply reply, ProtocolVersions versions) throws MalformedFrameException {
+    public static Welcome readWelcome(HelloReply reply, ProtocolVersions versions) throws MalformedFrameException {
         FrameChecks.require(
                 versions.newestCommon(reply.getVersion(), reply.getVersion()).isPresent(),
                 "a welcome in a protocol version that was not offered");
@@ -130,7 +134,7 @@ final class Handshake {
     }
 
     /** An address that another side sent; empty if it is invalid. */
-    static String address(String text) {
+    public static String address(String text) {
         if (text.isEmpty()) {
             return "";
         }

@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
  */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
+public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
     /** Decides which connections are accepted. */
-    interface Gate {
+    public interface Gate {
         /**
          * Called on the event loop of the channel.
          *
@@ -44,12 +44,13 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
      * @param maxFrameBytes the largest of these frames
      * @param isTransient whether a membership change or a rejoin also causes this rejection for a while
      */
-    record Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes, boolean isTransient) {
-        Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes) {
+    public record Decision(
+            String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes, boolean isTransient) {
+        public Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes) {
             this(peer, reply, handler, maxFrameBytes, false);
         }
 
-        Decision transientIf(boolean condition) {
+        public Decision transientIf(boolean condition) {
             return new Decision(peer, reply, handler, maxFrameBytes, condition);
         }
     }
@@ -69,7 +70,7 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
     private String refusal = "";
 
     /** @param port the name of the port in the log, such as "client" */
-    HandshakeAcceptor(Gate gate, RefusalLog refusals, String port, long timeoutMillis) {
+    public HandshakeAcceptor(Gate gate, RefusalLog refusals, String port, long timeoutMillis) {
         this.gate = gate;
         this.refusals = refusals;
         this.port = port;
@@ -191,12 +192,12 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** The certificate that the other side has shown. A connection in plain text has none. */
-    static Optional<PeerCertificate> certificateOf(Channel channel) {
+    public static Optional<PeerCertificate> certificateOf(Channel channel) {
         return Optional.ofNullable(channel.attr(CERTIFICATE).get());
     }
 
     /** The address of the other side without its port. */
-    static String hostOf(Channel channel) {
+    public static String hostOf(Channel channel) {
         SocketAddress remote = channel.remoteAddress();
         return remote instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()

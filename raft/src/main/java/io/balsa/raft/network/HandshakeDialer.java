@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 /** The handshake at the end that opens the connection: it sends a Hello and waits for the reply. */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
+public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
     /** Receives the result, on the event loop. */
-    interface Outcome {
+    public interface Outcome {
         /**
          * The other side accepted the connection.
          *
@@ -50,7 +50,8 @@ final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
     private ScheduledFuture<?> deadline;
     private boolean decided;
 
-    HandshakeDialer(Hello hello, ProtocolVersions versions, int maxFrameBytes, long timeoutMillis, Outcome outcome) {
+    public HandshakeDialer(
+            Hello hello, ProtocolVersions versions, int maxFrameBytes, long timeoutMillis, Outcome outcome) {
         this.hello = hello;
         this.versions = versions;
         this.maxFrameBytes = maxFrameBytes;
@@ -59,7 +60,7 @@ final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** Whether a server that is starting or stopping also causes this reason of {@link Outcome#onRefused}. */
-    static boolean isTransient(String reason) {
+    public static boolean isTransient(String reason) {
         return reason.equals(SLOW) || reason.equals(CLOSED);
     }
 

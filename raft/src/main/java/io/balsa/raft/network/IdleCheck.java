@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
  * checks the flag four times in each timeout. A long pause of this process counts as one check, so it does not close connections whose
  * messages only wait to be read.
  */
-final class IdleCheck extends ChannelInboundHandlerAdapter {
+public final class IdleCheck extends ChannelInboundHandlerAdapter {
     /** The event for the handlers behind this one. */
-    static final Object SILENT = new Object() {
+    public static final Object SILENT = new Object() {
         @Override
         public String toString() {
             return "IdleCheck.SILENT";

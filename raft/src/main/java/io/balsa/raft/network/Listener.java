@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Listener {
+public final class Listener {
     private static final Log LOG = Log.of(Listener.class);
     private static final int BACKLOG = 4_096;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
@@ -55,7 +55,7 @@ final class Listener {
      * @param initializer adds the handlers of a connection, see {@link ConnectionPipeline}
      * @throws UncheckedIOException if the address is in use or belongs to another machine; its message names the address
      */
-    static Listener open(
+    public static Listener open(
             NetworkThreads threads, HostAndPort bind, int maxConnections, Consumer<SocketChannel> initializer) {
         Listener listener = new Listener(threads, maxConnections);
         InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
@@ -107,7 +107,7 @@ final class Listener {
     }
 
     /** Stops counting a connection for the limit of its port, since another limit counts it. */
-    static void exempt(Channel channel) {
+    public static void exempt(Channel channel) {
         Listener listener = channel.attr(COUNTED_BY).getAndSet(null);
         if (listener != null) {
             listener.count(-1);
@@ -127,25 +127,25 @@ final class Listener {
     }
 
     /** Accepts connections from now on. */
-    void accept() {
+    public void accept() {
         server.config().setAutoRead(true);
     }
 
-    int port() {
+    public int port() {
         return ((InetSocketAddress) server.localAddress()).getPort();
     }
 
-    ChannelGroup connections() {
+    public ChannelGroup connections() {
         return connections;
     }
 
     /** Accepts no new connections. Existing ones stay. */
-    ChannelFuture stopAccepting() {
+    public ChannelFuture stopAccepting() {
         return server.close();
     }
 
     /** Closes the port and all connections. Waits for this, unless called on a network thread. */
-    void close() {
+    public void close() {
         ChannelFuture serverClosed = server.close();
         var connectionsClosed = connections.close();
         if (!threads.isCurrentThreadOneOfThem()) {

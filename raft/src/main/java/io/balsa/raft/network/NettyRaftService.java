@@ -172,7 +172,7 @@ public final class NettyRaftService implements RaftConnection {
      *
      * @param clientHost the IP address from which that client has connected
      */
-    static NettyRaftService forwarding(
+    public static NettyRaftService forwarding(
             HostAndPort address,
             String clusterId,
             String group,
@@ -278,7 +278,7 @@ public final class NettyRaftService implements RaftConnection {
     }
 
     /** Sends a request to one group, over a connection to {@link GroupClients#ALL_GROUPS}. */
-    CompletableFuture<ClientResponse> submitTo(String group, ClientRequest request) {
+    public CompletableFuture<ClientResponse> submitTo(String group, ClientRequest request) {
         return way.link.submit(group, request, request);
     }
 

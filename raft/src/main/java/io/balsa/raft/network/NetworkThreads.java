@@ -144,7 +144,7 @@ public final class NetworkThreads implements AutoCloseable {
      *
      * @return removes the action
      */
-    Runnable onDeath(Runnable action) {
+    public Runnable onDeath(Runnable action) {
         onDeath.add(action);
         return () -> onDeath.remove(action);
     }
@@ -153,7 +153,7 @@ public final class NetworkThreads implements AutoCloseable {
         return group;
     }
 
-    EventLoop nextLoop() {
+    public EventLoop nextLoop() {
         return group.next();
     }
 
@@ -192,7 +192,7 @@ public final class NetworkThreads implements AutoCloseable {
     }
 
     /** Resolves a host name. The JDK may return a cached result. Never blocks. */
-    CompletableFuture<InetAddress[]> resolve(String host) {
+    public CompletableFuture<InetAddress[]> resolve(String host) {
         CompletableFuture<InetAddress[]> addresses = new CompletableFuture<>();
         try {
             byte[] literal = PinnedHost.literalOf(host);
@@ -219,7 +219,7 @@ public final class NetworkThreads implements AutoCloseable {
     }
 
     /** Whether the caller runs on one of these event loops, which must not wait for each other. */
-    boolean isCurrentThreadOneOfThem() {
+    public boolean isCurrentThreadOneOfThem() {
         Thread current = Thread.currentThread();
         for (var executor : group) {
             if (executor.inEventLoop(current)) {

@@ -11,7 +11,7 @@ import java.util.List;
  * Requests for parts of a server in the form of earlier versions: reads whose query begins with a zero byte and the name of the part. No
  * query of a state machine begins so. Servers take them from older clients, and clients send them to older servers.
  */
-final class PartReads {
+public final class PartReads {
     /** The parts that the earlier versions have. */
     private static final List<String> PARTS = List.of("balsa-cap-data", "balsa-cap-state");
 
@@ -35,7 +35,7 @@ final class PartReads {
         return read;
     }
 
-    static ClientRequest.Read of(ClientRequest.ForPart request) {
+    public static ClientRequest.Read of(ClientRequest.ForPart request) {
         byte[] mark = mark(request.part());
         byte[] query = Arrays.copyOf(mark, mark.length + request.content().length);
         System.arraycopy(request.content(), 0, query, mark.length, request.content().length);
@@ -43,7 +43,7 @@ final class PartReads {
     }
 
     /** A server that takes a change for a read says that it was not served, also if the answer was lost. */
-    static ClientResponse answer(ClientRequest.ForPart request, ClientResponse answer) {
+    public static ClientResponse answer(ClientRequest.ForPart request, ClientResponse answer) {
         return request.isChange() && answer instanceof ClientResponse.Unavailable unavailable
                 ? new ClientResponse.Unknown(unavailable.reason())
                 : answer;

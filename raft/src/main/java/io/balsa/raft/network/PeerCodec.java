@@ -44,7 +44,7 @@ public final class PeerCodec {
      * @param group the group that sends the message; empty in a process with a single group
      * @param version the protocol version of the connection
      */
-    static void write(String group, Message message, int version, ByteBuf target) {
+    public static void write(String group, Message message, int version, ByteBuf target) {
         if (message instanceof Message.AppendEntries append
                 && !append.entries().isEmpty()
                 && version >= EntriesFrame.SINCE_VERSION) {
@@ -66,11 +66,11 @@ public final class PeerCodec {
     }
 
     /** The content of a frame: a message of Raft and its group, a keep-alive, or a member message. The others are null. */
-    record Received(
+    public record Received(
             String group, Message message, PeerFrame.KeepAlive keepAlive, PeerFrame.MemberMessage memberMessage) {}
 
     /** Reads the content of a frame. Does not release the frame. */
-    static Received decode(ByteBuf content) throws MalformedFrameException {
+    public static Received decode(ByteBuf content) throws MalformedFrameException {
         ByteBuffer entries = EntriesFrame.isOne(content) ? EntriesFrame.takeEntries(content) : null;
         PeerFrame frame = Frames.decode(PeerFrame.parser(), content);
         if (!frame.getEntries().isEmpty()) {

@@ -60,7 +60,7 @@ public final class PendingRequest extends ProgressFuture {
     }
 
     /** Its group on a connection that groups share; otherwise empty. */
-    String group() {
+    public String group() {
         return group;
     }
 

@@ -59,7 +59,7 @@ public final class ProcessLimits {
     }
 
     /** How many clients may be in their handshake at once. Further ones wait in the backlog of the port. */
-    static int handshakesByDescriptors(long descriptors) {
+    public static int handshakesByDescriptors(long descriptors) {
         return (int) Math.min(MAX_HANDSHAKES, descriptors / 4);
     }
 

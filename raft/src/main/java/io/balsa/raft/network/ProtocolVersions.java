@@ -8,11 +8,11 @@ import java.util.OptionalInt;
  * @param min the oldest one, at least 1
  * @param max the newest one
  */
-record ProtocolVersions(int min, int max) {
+public record ProtocolVersions(int min, int max) {
     /** The versions that this build supports. Version 2 sends log entries between servers in the bytes that they have on disk. */
-    static final ProtocolVersions CURRENT = new ProtocolVersions(1, 2);
+    public static final ProtocolVersions CURRENT = new ProtocolVersions(1, 2);
 
-    ProtocolVersions {
+    public ProtocolVersions {
         if (min < 1 || max < min) {
             throw new IllegalArgumentException("invalid protocol versions: " + min + " to " + max);
         }

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /** The data directories that were met last, each as the first 8 bytes of its random ID. Thread-safe. */
-final class RecentStores {
+public final class RecentStores {
     private final int capacity;
     private final Set<Long> stores = new LinkedHashSet<>();
 
-    RecentStores(int capacity) {
+    public RecentStores(int capacity) {
         this.capacity = capacity;
     }
 
-    synchronized void add(long store) {
+    public synchronized void add(long store) {
         stores.remove(store);
         stores.add(store);
         if (stores.size() > capacity) {
@@ -21,7 +21,7 @@ final class RecentStores {
         }
     }
 
-    synchronized List<Long> toList() {
+    public synchronized List<Long> toList() {
         return List.copyOf(stores);
     }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * logged once an hour for each peer, up to a limit for each peer and for all peers. Further messages are logged at level debug.
  * A failure that restarts and membership changes also cause is logged at INFO, and is a warning only once it lasts. Thread-safe.
  */
-final class RefusalLog {
+public final class RefusalLog {
     static final int MAX_REASONS_OF_ONE = 16;
     static final int MAX_REASONS = 512;
 
@@ -35,11 +35,11 @@ final class RefusalLog {
     private int count;
     private long beganNanos;
 
-    RefusalLog(Log logger) {
+    public RefusalLog(Log logger) {
         this(logger, System::nanoTime);
     }
 
-    RefusalLog(Log logger, LongSupplier nanoTime) {
+    public RefusalLog(Log logger, LongSupplier nanoTime) {
         this.logger = logger;
         this.nanoTime = nanoTime;
         this.beganNanos = nanoTime.getAsLong();
@@ -52,7 +52,7 @@ final class RefusalLog {
      * @param reason a word that distinguishes reasons whose texts differ only in numbers
      * @param text the message
      */
-    void warn(String peer, String reason, String text) {
+    public void warn(String peer, String reason, String text) {
         Verdict verdict = judge(peer, reason + ' ' + NUMBER.matcher(text).replaceAll("#"));
         if (verdict == Verdict.HIDDEN) {
             logger.debug("{}", text);
@@ -62,12 +62,12 @@ final class RefusalLog {
     }
 
     /** For a peer that this process keeps dialing: the failure lasts until {@link #forget}, however long an attempt takes. */
-    void warnIfLasting(String peer, String reason, String text) {
+    public void warnIfLasting(String peer, String reason, String text) {
         logTransient(new Cause(peer, reason), text, Long.MAX_VALUE);
     }
 
     /** For attempts that may stop without a success: the failure lasts only while it recurs. */
-    void warnIfRecurring(String peer, String reason, String text) {
+    public void warnIfRecurring(String peer, String reason, String text) {
         logTransient(new Cause(peer, reason), text, WarningGrace.NANOS);
     }
 
@@ -136,7 +136,7 @@ final class RefusalLog {
     }
 
     /** The connection to this peer works again or is no longer needed, so its next problem is logged. */
-    synchronized void forget(String peer) {
+    public synchronized void forget(String peer) {
         reasons.remove(peer);
         episodes.keySet().removeIf(cause -> cause.peer.equals(peer));
     }

@@ -6,7 +6,7 @@ import io.balsa.raft.port.ClientRequest;
  * Kinds of requests, each with its own limit on a connection. So waiting reads do not block commands, and neither of them blocks the
  * requests that keep a session alive.
  */
-enum RequestKind {
+public enum RequestKind {
     /** Commands that keep a session alive, or only release something. */
     UPKEEP,
     /** All other commands, and changes in other parts of the server than Raft. */
@@ -18,12 +18,12 @@ enum RequestKind {
 
     /** The position of this kind in an array that has one element for each kind. */
     @SuppressWarnings("EnumOrdinal")
-    int place() {
+    public int place() {
         return ordinal();
     }
 
     /** Whether a request may use the memory that is reserved for keep-alives, releases and operators. */
-    static boolean isReserved(ClientRequest request) {
+    public static boolean isReserved(ClientRequest request) {
         if (request instanceof ClientRequest.Forward forward) {
             return isReserved(forward.request());
         }
@@ -33,14 +33,14 @@ enum RequestKind {
     }
 
     /** For how long the server may keep a request by the choice of its client; 0 for most kinds. */
-    static long waitMillis(ClientRequest request) {
+    public static long waitMillis(ClientRequest request) {
         if (request instanceof ClientRequest.Read read) {
             return read.timeoutMillis();
         }
         return request instanceof ClientRequest.ForPart forPart ? forPart.timeoutMillis() : 0;
     }
 
-    static RequestKind of(ClientRequest request) {
+    public static RequestKind of(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose) {
             return propose.isUpkeep() ? UPKEEP : COMMAND;
         } else if (request instanceof ClientRequest.Forward forward) {

@@ -6,7 +6,7 @@ import io.netty.util.concurrent.FastThreadLocal;
  * An array that each thread reuses to read the buffers of the network. Reading single fields from an array is several times faster than
  * from a buffer outside the heap. Not thread-safe.
  */
-final class Scratch {
+public final class Scratch {
     /** Larger arrays are rarely needed, and are not kept. */
     private static final int MAX_KEPT_BYTES = 256 << 10;
 
@@ -21,12 +21,12 @@ final class Scratch {
     private byte[] kept = new byte[0];
 
     /** The object of the calling thread. */
-    static Scratch ofThread() {
+    public static Scratch ofThread() {
         return OF_THREAD.get();
     }
 
     /** An array of at least this size, with arbitrary content. It is valid until the next call. */
-    byte[] ofAtLeast(int size) {
+    public byte[] ofAtLeast(int size) {
         if (size <= kept.length) {
             return kept;
         }

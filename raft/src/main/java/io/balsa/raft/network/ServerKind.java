@@ -11,7 +11,7 @@ public enum ServerKind {
     /** An application's {@code RaftGroups}. */
     MANY_GROUPS;
 
-    static ServerKind of(HelloReply reply) {
+    public static ServerKind of(HelloReply reply) {
         return switch (reply.getServes()) {
             case COORDINATION, UNRECOGNIZED -> COORDINATION;
             case ONE_GROUP -> ONE_GROUP;

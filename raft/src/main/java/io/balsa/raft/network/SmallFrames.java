@@ -7,13 +7,13 @@ import io.netty.buffer.DefaultByteBufHolder;
  * Several whole frames of one read, each after its length. They pass the pipeline as one message, since a buffer and a pass per frame cost more
  * than decoding a small one. {@link FrameDecoder} has checked the lengths. Not thread-safe.
  */
-final class SmallFrames extends DefaultByteBufHolder {
+public final class SmallFrames extends DefaultByteBufHolder {
     /** Larger frames pass separately. */
     static final int MAX_FRAME_BYTES = 4 << 10;
 
     /** Decodes a frame from the first bytes of an array, which is valid until it calls other code. */
     @FunctionalInterface
-    interface Reader {
+    public interface Reader {
         void read(byte[] content, int size) throws MalformedFrameException;
     }
 
@@ -22,7 +22,7 @@ final class SmallFrames extends DefaultByteBufHolder {
     }
 
     /** Decodes the frames in their order. */
-    void readEach(Reader reader) throws MalformedFrameException {
+    public void readEach(Reader reader) throws MalformedFrameException {
         ByteBuf frames = content();
         byte[] scratch = Scratch.ofThread().ofAtLeast(MAX_FRAME_BYTES);
         for (int at = frames.readerIndex(), end = frames.writerIndex(); at < end; ) {

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * netty-transport-native-epoll}. The JDK's own way takes three more system calls each time that another thread wakes the loop. Clients always use
  * the JDK's, which starts sooner.
  */
-final class Sockets {
+public final class Sockets {
     private static final Log LOG = Log.of(Sockets.class);
 
     /** Before the reason in an error of the library: the function that failed, and the number of the error. */
@@ -111,7 +111,7 @@ final class Sockets {
      * Lets the kernel keep only so many bytes that it can't send yet, where epoll is used. Otherwise it keeps megabytes for each client that
      * does not read, and hides the progress of one that reads slowly. The bytes in flight are not limited.
      */
-    static void limitUnsent(Channel channel, long bytes) {
+    public static void limitUnsent(Channel channel, long bytes) {
         if (channel instanceof SocketChannel && !(channel instanceof NioSocketChannel)) {
             try {
                 channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
@@ -122,7 +122,7 @@ final class Sockets {
     }
 
     /** The reason of a failure, as the JDK would say it. */
-    static String reasonOf(Throwable failure) {
+    public static String reasonOf(Throwable failure) {
         String message = failure.getMessage();
         return message == null ? failure.toString() : FUNCTION.matcher(message).replaceFirst("");
     }

@@ -92,7 +92,7 @@ public final class Tls {
     }
 
     /** Whether the other side of a connection at the port for nodes may act as a node. */
-    boolean mayBeNode(Channel channel) {
+    public boolean mayBeNode(Channel channel) {
         PeerCertificate certificate =
                 channel.attr(HandshakeAcceptor.CERTIFICATE).get();
         return !admitsClientsAmongNodes || context.isEmpty() || (certificate != null && certificate.mayBeOfNode());
@@ -110,7 +110,7 @@ public final class Tls {
     }
 
     /** Whether other machines can't read what is sent to this address. */
-    boolean isSecretTo(InetAddress server) {
+    public boolean isSecretTo(InetAddress server) {
         return context.isPresent() || isOnThisMachine.test(server);
     }
 

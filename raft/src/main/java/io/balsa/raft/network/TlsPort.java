@@ -1,7 +1,7 @@
 package io.balsa.raft.network;
 
 /** The ports that take TLS. They differ in the certificates that they accept, and in the way out for a connection without TLS. */
-enum TlsPort {
+public enum TlsPort {
     FOR_NODES(
             true,
             "this port takes only TLS: add the section tls to the configuration of the node that connects, and start it again"
@@ -19,7 +19,7 @@ enum TlsPort {
     }
 
     /** Whether the other side must have the certificate of a node. */
-    boolean onlyNodes() {
+    public boolean onlyNodes() {
         return onlyNodes;
     }
 

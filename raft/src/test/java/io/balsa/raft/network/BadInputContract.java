@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Timeout;
 
 /** Bad input on a port closes its connection and is logged once. Other connections stay. */
 @Timeout(TestTimeouts.TEST_SECONDS)
-abstract class BadInputContract {
-    static final String CLUSTER = "test";
-    static final long HANDSHAKE_TIMEOUT_MILLIS = 1_500;
-    static final int MAX_FRAME_BYTES = 64 << 10;
+public abstract class BadInputContract {
+    protected static final String CLUSTER = "test";
+    protected static final long HANDSHAKE_TIMEOUT_MILLIS = 1_500;
+    protected static final int MAX_FRAME_BYTES = 64 << 10;
 
     private static final int ATTEMPTS = 3;
     /** The first byte of the length of a frame that is too large. */
@@ -41,19 +41,19 @@ abstract class BadInputContract {
     }
 
     /** Starts the port, without any peers or clients. */
-    abstract void startPort();
+    protected abstract void startPort();
 
-    abstract void stopPort();
+    protected abstract void stopPort();
 
-    abstract int port();
+    protected abstract int port();
 
     /** A Hello that the port accepts. Its sender differs from all others of the test. */
-    abstract Hello.Builder goodHello(String who);
+    protected abstract Hello.Builder goodHello(String who);
 
-    abstract Hello.Builder helloOfTheWrongKind();
+    protected abstract Hello.Builder helloOfTheWrongKind();
 
     /** Checks that an accepted connection works: sends a frame and waits for the answer. */
-    abstract void exchange(RawConnection connection) throws IOException;
+    protected abstract void exchange(RawConnection connection) throws IOException;
 
     @BeforeEach
     void start() throws IOException {

@@ -33,7 +33,7 @@ class ClientPortBadInputTest extends BadInputContract {
     private NettyServiceServer server;
 
     @Override
-    void startPort() {
+    protected void startPort() {
         server = new NettyServiceServer(SELF, ANY_PORT, FakeService.echo(), limits(100, 60_000));
     }
 
@@ -43,27 +43,27 @@ class ClientPortBadInputTest extends BadInputContract {
     }
 
     @Override
-    void stopPort() {
+    protected void stopPort() {
         server.close();
     }
 
     @Override
-    int port() {
+    protected int port() {
         return server.port();
     }
 
     @Override
-    Hello.Builder goodHello(String who) {
+    protected Hello.Builder goodHello(String who) {
         return RawConnection.clientHello(CLUSTER);
     }
 
     @Override
-    Hello.Builder helloOfTheWrongKind() {
+    protected Hello.Builder helloOfTheWrongKind() {
         return RawConnection.peerHello(CLUSTER, "intruder", NodeIdentity.randomId(), NodeIdentity.randomId());
     }
 
     @Override
-    void exchange(RawConnection connection) throws IOException {
+    protected void exchange(RawConnection connection) throws IOException {
         connection.writeFrame(ClientCodec.toFrame(5, new ClientRequest.Propose(new byte[] {1, 2, 3})));
         ClientResponseFrame answer = connection.readFrame(ClientResponseFrame.parser());
         assertThat(answer.getCorrelationId()).isEqualTo(5);

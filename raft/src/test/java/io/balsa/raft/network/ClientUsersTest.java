@@ -267,8 +267,7 @@ class ClientUsersTest {
 
     @Test
     void credentialsAreNotSentInPlainTextToOtherMachines() throws Exception {
-        Tls asOnAnotherMachine = Tls.inPlainText(address -> false);
-        NettyRaftService client = connect(serve(), Optional.of(ALICE), asOnAnotherMachine);
+        NettyRaftService client = connect(serve(), Optional.of(ALICE), PlainConnections.TO_OTHER_MACHINES);
         assertThat(((ClientResponse.Denied) get(client.submit(REQUEST))).reason())
                 .startsWith("the password of alice is not sent to " + client.address())
                 .contains("--tls-authority");
@@ -280,7 +279,7 @@ class ClientUsersTest {
     void aUserLearnsNoAddressThatWouldGetItsCredentialsInPlainText() {
         HostAndPort member = new HostAndPort("127.0.0.1", serve());
         ClientCluster cluster = ClientCluster.of(
-                "test", List.of(member), Patience.CLIENT_LIMITS, Tls.inPlainText(address -> false), threads);
+                "test", List.of(member), Patience.CLIENT_LIMITS, PlainConnections.TO_OTHER_MACHINES, threads);
         assertThat(cluster.identify(member.toString(), true)).failsWithin(TestTimeouts.DEFAULT);
         assertThat(service.isIdle()).isTrue();
     }

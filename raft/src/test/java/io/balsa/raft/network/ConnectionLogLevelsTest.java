@@ -11,21 +11,17 @@ import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.CapturedLog;
-import io.balsa.raft.logging.Log;
 import io.balsa.raft.logging.WarningGrace;
-import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.Identification;
 import io.balsa.raft.storage.KnownPeers;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.testrules.TestTimeouts;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,19 +109,6 @@ class ConnectionLogLevelsTest {
         stopping.accept();
         start(A).setPeer(B, local(stopping.port()));
         assertInfoUntilItLasts("can't connect to node b");
-
-        CapturedLog clientLog = parts.keep("log", new CapturedLog(ServerConnection.class));
-        NettyRaftService client = parts.keep(
-                "client",
-                new NettyRaftService(
-                        local(stopping.port()),
-                        "test",
-                        ServiceConnectionLimits.DEFAULT,
-                        tls,
-                        Optional.empty(),
-                        threads));
-        client.submit(new ClientRequest.Status()).join();
-        assertThat(clientLog.levelsOf("can't use")).startsWith("INFO");
     }
 
     @ParameterizedTest
@@ -136,20 +119,6 @@ class ConnectionLogLevelsTest {
         a.updateMembers(new Configuration(List.of(A), List.of(), List.of(), List.of(B), Map.of()));
         start(B).setPeer(A, local(a.port()));
         assertInfoUntilItLasts("REMOVED, node b was removed", "REMOVED: node b was removed");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "Insufficient buffer remaining for AEAD cipher fragment (2), 0",
-        "Received close_notify during handshake, 0",
-        "Received fatal alert: protocol_version, 1"
-    })
-    void aCallerThatStopsDuringTheTlsHandshakeIsNoWarning(String message, int warnings) {
-        EmbeddedChannel channel = new EmbeddedChannel(new HandshakeAcceptor(
-                null, new RefusalLog(Log.of(NettyGroupTransports.class)), "peer", TestTimeouts.DEFAULT.toMillis()));
-        channel.pipeline().fireExceptionCaught(new TlsException(message, new SSLException(message)));
-        assertThat(channel.isOpen()).isFalse();
-        assertThat(log.levelsOf(message)).hasSize(warnings);
     }
 
     @Test

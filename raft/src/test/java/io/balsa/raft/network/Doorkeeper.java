@@ -16,15 +16,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A service that lets each client wait until the test accepts or refuses it. Its cluster has one member, n1. */
-final class Doorkeeper implements RaftService {
+public final class Doorkeeper implements RaftService {
     /** A client that waits. */
-    record Visitor(ClientIdentity identity, CompletableFuture<RaftService> answer) {
+    public record Visitor(ClientIdentity identity, CompletableFuture<RaftService> answer) {
         /** Serves the client: each command is answered with itself. */
-        void accept() {
+        public void accept() {
             answer.complete(FakeService.echo());
         }
 
-        void refuse(String reason) {
+        public void refuse(String reason) {
             answer.completeExceptionally(new ClientRefusedException(reason));
         }
     }
@@ -32,7 +32,7 @@ final class Doorkeeper implements RaftService {
     private final LinkedBlockingQueue<Visitor> visitors = new LinkedBlockingQueue<>();
 
     /** Waits for the next client. */
-    Visitor next() throws InterruptedException {
+    public Visitor next() throws InterruptedException {
         Visitor next = visitors.poll(Patience.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         if (next == null) {
             throw new AssertionError("no client came");
@@ -41,7 +41,7 @@ final class Doorkeeper implements RaftService {
     }
 
     /** Whether no client waits that {@link #next} has not returned. */
-    boolean isIdle() {
+    public boolean isIdle() {
         return visitors.isEmpty();
     }
 

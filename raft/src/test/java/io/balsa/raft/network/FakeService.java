@@ -8,27 +8,27 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 
 /** A service whose responses come from the test, at once or later. */
-final class FakeService implements RaftService {
+public final class FakeService implements RaftService {
     /** A request that waits until the test answers it. */
-    record Parked(ClientRequest request, CompletableFuture<ClientResponse> answer) {}
+    public record Parked(ClientRequest request, CompletableFuture<ClientResponse> answer) {}
 
-    final LinkedBlockingQueue<Parked> parked = new LinkedBlockingQueue<>();
+    public final LinkedBlockingQueue<Parked> parked = new LinkedBlockingQueue<>();
     private final Function<ClientRequest, ClientResponse> answers;
 
     /**
      * @param answers returns the response, or null to let the request wait
      */
-    FakeService(Function<ClientRequest, ClientResponse> answers) {
+    public FakeService(Function<ClientRequest, ClientResponse> answers) {
         this.answers = answers;
     }
 
     /** Lets every request wait. */
-    static FakeService parkingAll() {
+    public static FakeService parkingAll() {
         return new FakeService(request -> null);
     }
 
     /** Answers a command with the command itself. */
-    static FakeService echo() {
+    public static FakeService echo() {
         return new FakeService(request -> request instanceof ClientRequest.Propose propose
                 ? new ClientResponse.Applied(1, propose.command())
                 : new ClientResponse.Busy());

@@ -76,8 +76,8 @@ class NettyGroupTransportsTest extends GroupTransportsContract {
                 await().until(() -> {
                     atOne.messages.clear();
                     atTwo.messages.clear();
-                    connection.writeFrame(PeerCodec.toFrame("one", vote));
-                    connection.writeFrame(PeerCodec.toFrame("two", vote));
+                    connection.writeMessage("one", vote);
+                    connection.writeMessage("two", vote);
                     await().until(() -> atTwo.messages.contains(vote));
                     return atOne.messages.isEmpty();
                 });
@@ -89,7 +89,7 @@ class NettyGroupTransportsTest extends GroupTransportsContract {
             one.updateMembers(Configuration.of(List.of(A, B)));
             atOne.messages.clear();
             try (RawConnection connection = greetAs(B, Verdict.WELCOME)) {
-                connection.writeFrame(PeerCodec.toFrame("one", vote));
+                connection.writeMessage("one", vote);
                 await().until(() -> atOne.messages.contains(vote));
             }
         }

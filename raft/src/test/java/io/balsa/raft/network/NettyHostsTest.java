@@ -253,7 +253,7 @@ class NettyHostsTest {
                     .isEqualTo(Verdict.WELCOME);
             Message vote = new Message.RequestVoteResponse(NodeId.of("h9"), target.id, 77, true);
             for (String unknown : new String[] {"", "unknown", "x".repeat(64)}) {
-                connection.writeFrame(PeerCodec.toFrame(unknown, vote));
+                connection.writeMessage(unknown, vote);
             }
             connection.writeFrame(PeerFrame.newBuilder()
                     .setKeepAlive(PeerFrame.KeepAlive.getDefaultInstance())
@@ -261,7 +261,7 @@ class NettyHostsTest {
             assertThat(connection.readFrame(PeerFrame.parser()).hasKeepAlive()).isTrue();
             // The answer came after the messages before it.
             assertThat(target.transports.droppedOfUnknownGroups()).isGreaterThanOrEqualTo(3);
-            connection.writeFrame(PeerCodec.toFrame("x".repeat(65), vote));
+            connection.writeMessage("x".repeat(65), vote);
             connection.awaitClosed();
         }
         assertThat(warnings.messages()).anyMatch(line -> line.contains("a group name that is too long"));

@@ -147,7 +147,7 @@ class PeerCodecTest {
                 input -> ClientCodec.fromFrame(Frames.parse(ClientResponseFrame.parser(), input)),
                 input -> Handshake.checkMagic(Frames.parse(Hello.parser(), input)),
                 input -> Handshake.readWelcome(Frames.parse(HelloReply.parser(), input), ProtocolVersions.CURRENT),
-                input -> PeerHandshake.introduction(Frames.parse(HelloReply.parser(), input)));
+                input -> PeerReplies.readIntroduction(Frames.parse(HelloReply.parser(), input)));
         for (Decoder decoder : decoders) {
             try {
                 decoder.decode(bytes.clone());

@@ -19,7 +19,7 @@ class PeerPortBadInputTest extends BadInputContract {
     private NettyTransport transport;
 
     @Override
-    void startPort() {
+    protected void startPort() {
         TransportLimits limits = new TransportLimits(
                 MAX_FRAME_BYTES, 100, 1 << 20, 100, 1_000, HANDSHAKE_TIMEOUT_MILLIS, 60_000, 60_000, 60_000);
         NodeIdentity self = NodeIdentity.ofThisRun(CLUSTER, NodeId.of("self"), NodeIdentity.randomId(), "");
@@ -41,28 +41,28 @@ class PeerPortBadInputTest extends BadInputContract {
     }
 
     @Override
-    void stopPort() {
+    protected void stopPort() {
         transport.close();
     }
 
     @Override
-    int port() {
+    protected int port() {
         return transport.port();
     }
 
     @Override
-    Hello.Builder goodHello(String who) {
+    protected Hello.Builder goodHello(String who) {
         // The boot id stays, as after a broken connection.
         return RawConnection.peerHello(CLUSTER, who, storeIds.get(who), storeIds.get(who));
     }
 
     @Override
-    Hello.Builder helloOfTheWrongKind() {
+    protected Hello.Builder helloOfTheWrongKind() {
         return RawConnection.clientHello(CLUSTER);
     }
 
     @Override
-    void exchange(RawConnection connection) throws IOException {
+    protected void exchange(RawConnection connection) throws IOException {
         connection.writeFrame(PeerFrame.newBuilder()
                 .setKeepAlive(PeerFrame.KeepAlive.getDefaultInstance())
                 .build());

@@ -31,14 +31,14 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /** Creates valid messages, requests and responses of every kind with random content. */
-final class RandomFrames {
+public final class RandomFrames {
     private final RandomGenerator random;
 
-    RandomFrames(long seed) {
+    public RandomFrames(long seed) {
         this.random = new Random(seed);
     }
 
-    List<Message> everyMessage(NodeId from, NodeId to) {
+    public List<Message> everyMessage(NodeId from, NodeId to) {
         long term = positive();
         long lastIndex = random.nextBoolean() ? 0 : positive();
         long lastTerm = lastIndex == 0 ? 0 : random.nextLong(1, term + 1);
@@ -90,7 +90,7 @@ final class RandomFrames {
                 addresses);
     }
 
-    Message.AppendEntries appendEntries(NodeId from, NodeId to, long term, int count) {
+    public Message.AppendEntries appendEntries(NodeId from, NodeId to, long term, int count) {
         long previousIndex = random.nextBoolean() ? 0 : random.nextLong(1, Long.MAX_VALUE - count);
         long previousTerm = previousIndex == 0 ? 0 : random.nextLong(1, term + 1);
         List<LogEntry> entries = new ArrayList<>();
@@ -112,7 +112,7 @@ final class RandomFrames {
                 from, to, term, previousIndex, previousTerm, entries, notNegative(), notNegative(), notNegative());
     }
 
-    List<ClientRequest> everyRequest() {
+    public List<ClientRequest> everyRequest() {
         ReadConsistency consistency = any(ReadConsistency.class);
         return List.of(
                 new ClientRequest.Propose(
@@ -137,7 +137,7 @@ final class RandomFrames {
         return RequestTrace.of(traceParent);
     }
 
-    List<ClientResponse> everyResponse() {
+    public List<ClientResponse> everyResponse() {
         Optional<LeaderHint> leader = random.nextBoolean()
                 ? Optional.empty()
                 : Optional.of(new LeaderHint(nodeId(), "host:" + random.nextInt(100), random.nextLong()));
@@ -218,11 +218,11 @@ final class RandomFrames {
         };
     }
 
-    NodeId nodeId() {
+    public NodeId nodeId() {
         return NodeId.of("node-" + random.nextInt(1_000_000));
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         byte[] bytes = new byte[random.nextInt(200)];
         random.nextBytes(bytes);
         return bytes;

@@ -3,8 +3,10 @@ package io.balsa.raft.network;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.balsa.raft.core.Message;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
+import io.balsa.raft.proto.PeerFrame;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,31 +16,31 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 
 /** A socket that sends and reads frames of the protocol, valid ones or not. */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private static final int MAGIC = 0x42414c53;
     private static final int READ_TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private final DataInputStream input;
 
-    RawConnection(int port) throws IOException {
+    public RawConnection(int port) throws IOException {
         this(new Socket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
     }
 
-    RawConnection(Socket socket) throws IOException {
+    public RawConnection(Socket socket) throws IOException {
         this.socket = socket;
         socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         input = new DataInputStream(socket.getInputStream());
     }
 
-    static Hello.Builder peerHello(String cluster, String node, byte[] storeId, byte[] bootId) {
+    public static Hello.Builder peerHello(String cluster, String node, byte[] storeId, byte[] bootId) {
         return hello(Hello.Kind.PEER, cluster)
                 .setNodeId(node)
                 .setStoreId(ByteString.copyFrom(storeId))
                 .setBootId(ByteString.copyFrom(bootId));
     }
 
-    static Hello.Builder clientHello(String cluster) {
+    public static Hello.Builder clientHello(String cluster) {
         return hello(Hello.Kind.CLIENT, cluster);
     }
 
@@ -51,13 +53,13 @@ final class RawConnection implements AutoCloseable {
                 .setClusterId(cluster);
     }
 
-    void write(byte[] bytes) throws IOException {
+    public void write(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
         socket.getOutputStream().flush();
     }
 
     /** Whether a write fails since the other side has closed the connection. */
-    boolean refuses(byte[] written) {
+    public boolean refuses(byte[] written) {
         try {
             write(written);
             return false;
@@ -66,36 +68,42 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    void writeFrame(byte[] content) throws IOException {
+    public void writeFrame(byte[] content) throws IOException {
         write(ByteBuffer.allocate(4 + content.length)
                 .putInt(content.length)
                 .put(content)
                 .array());
     }
 
-    void writeFrame(MessageLite message) throws IOException {
+    public void writeFrame(MessageLite message) throws IOException {
         writeFrame(message.toByteArray());
     }
 
+    public void writeMessage(String group, Message message) throws IOException {
+        writeFrame(PeerFrame.parseFrom(PeerCodec.encode(message)).toBuilder()
+                .setGroup(group)
+                .build());
+    }
+
     /** Whether bytes have arrived. */
-    boolean hasArrived() throws IOException {
+    public boolean hasArrived() throws IOException {
         return input.available() > 0;
     }
 
-    <T> T readFrame(Parser<T> parser) throws IOException {
+    public <T> T readFrame(Parser<T> parser) throws IOException {
         byte[] content = new byte[input.readInt()];
         input.readFully(content);
         return parser.parseFrom(content);
     }
 
     /** Sends a Hello and returns the answer. */
-    HelloReply greet(Hello.Builder hello) throws IOException {
+    public HelloReply greet(Hello.Builder hello) throws IOException {
         writeFrame(hello.build());
         return readFrame(HelloReply.parser());
     }
 
     /** Reads until the other side closes; fails if it does not. */
-    void awaitClosed() throws IOException {
+    public void awaitClosed() throws IOException {
         byte[] unread = new byte[64 << 10];
         boolean open = true;
         while (open) {

@@ -9,11 +9,6 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRefusedException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
@@ -38,8 +33,6 @@ public final class HandshakeDecoder implements Decoder {
     private static final NodeId SELF = NodeId.of("n2");
     private static final NodeIdentity IDENTITY =
             new NodeIdentity("a", SELF, new byte[NodeIdentity.ID_BYTES], new byte[NodeIdentity.ID_BYTES], "host:7101");
-    private static final GroupClients CLIENTS =
-            new GroupClients(IDENTITY, ServiceLimits.DEFAULT, new RefusalLog(new Log(NOPLogger.NOP_LOGGER)));
     private static final int MAX_FRAME_BYTES = 4096;
     private static final long TIMEOUT_MILLIS = 1000;
 
@@ -100,26 +93,18 @@ public final class HandshakeDecoder implements Decoder {
                 MAX_FRAME_BYTES,
                 Long.MAX_VALUE,
                 () -> 0);
-        Door door = new Door();
-        ClientGate users = new ClientGate(
-                IDENTITY,
-                TlsPort.FOR_CLIENTS,
-                said -> door,
-                ServiceLimits.DEFAULT,
-                ClientCapacity.ofThisProcess(Tls.NONE),
-                ProtocolVersions.CURRENT,
-                refusals);
+        FuzzedClientGates clients = new FuzzedClientGates(IDENTITY, refusals);
         HandshakeAcceptor.Gate anyKind = (said, at) -> {
             if (said.getKind() != Hello.Kind.CLIENT) {
                 return CompletableFuture.completedFuture(gate.decide(said, at));
             }
-            return said.getGroup().isEmpty() ? users.decide(said, at) : CLIENTS.decide(said, at);
+            return clients.decide(said, at);
         };
         EmbeddedChannel channel =
                 new EmbeddedChannel(frames, new HandshakeAcceptor(anyKind, refusals, "peer", TIMEOUT_MILLIS));
         feed(channel, hello);
         feed(channel, frame);
-        Check.that(!door.isForced, "a request of a client whose credentials were refused");
+        Check.that(!clients.hasServedRejectedClient(), "a request of a client whose credentials were refused");
         for (Message message : received.messages) {
             Check.that(
                     !message.from().equals(SELF) && message.to().equals(SELF),
@@ -182,28 +167,6 @@ public final class HandshakeDecoder implements Decoder {
         }
     }
 
-    /** Refuses each second secret. */
-    private static final class Door implements RaftService {
-        private boolean isForced;
-
-        @Override
-        public CompletableFuture<RaftService> forClient(ClientIdentity client) {
-            boolean isRefused = client.credentials()
-                    .filter(proof -> proof.secret().length() % 2 == 1)
-                    .isPresent();
-            return isRefused
-                    ? CompletableFuture.failedFuture(new ClientRefusedException("wrong: " + client.credentials()))
-                    : CompletableFuture.completedFuture(
-                            request -> CompletableFuture.completedFuture(new ClientResponse.Busy()));
-        }
-
-        @Override
-        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-            isForced = true;
-            return CompletableFuture.completedFuture(new ClientResponse.Busy());
-        }
-    }
-
     private static final class Received implements Transport.Receiver {
         private final List<Message> messages = new ArrayList<>();
 
@@ -222,7 +185,8 @@ public final class HandshakeDecoder implements Decoder {
     public List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>(MessageFiller.anyDecisions(40, 200));
         seeds.add(RawInput.of(RawInput.of(RawInput.of(new byte[20]))));
-        byte[] welcome = RawInput.of(RawInput.of(Handshake.welcome(IDENTITY, 1).toByteArray()));
+        HelloReply reply = Handshake.judge(hello(), Hello.Kind.PEER, IDENTITY, new ProtocolVersions(1, 1));
+        byte[] welcome = RawInput.of(RawInput.of(reply.toByteArray()));
         welcome[1] = 1;
         seeds.add(welcome);
         return seeds;

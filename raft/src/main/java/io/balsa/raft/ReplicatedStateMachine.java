@@ -6,7 +6,6 @@ import io.balsa.raft.hosted.SnapshotTarget;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StateMachine;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
@@ -14,10 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Method;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -245,22 +240,13 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
      */
     private boolean tryAdvanceAgain() {
         try {
-            byte[] before = digest();
+            long before = StateChecksum.of(state::writeState);
             state.advance(index, timeMillis);
-            return Arrays.equals(before, digest());
-        } catch (IOException | NoSuchAlgorithmException | RuntimeException | Error failure) {
+            return before == StateChecksum.of(state::writeState);
+        } catch (IOException | RuntimeException | Error failure) {
             // The snapshot may still be readable, and a failure here would recur at each start.
             return false;
         }
-    }
-
-    private byte[] digest() throws IOException, NoSuchAlgorithmException {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        try (DataOutputStream output = new DataOutputStream(
-                new BufferedOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest)))) {
-            state.writeState(output);
-        }
-        return digest.digest();
     }
 
     /** Fails if bytes are left. A state that leaves out a part would differ from the other members from then on. */

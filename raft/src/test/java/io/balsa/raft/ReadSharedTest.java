@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -259,6 +260,75 @@ class ReadSharedTest extends GroupFixture {
                 .hasCauseInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> group.readShared(state -> group.readShared(ReadSharedTest::size)))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATE", "STORE"})
+    void aFunctionThatClosesItsMemberKeepsTheStorageOnlyUntilItReturns(Kind kind) throws Exception {
+        RaftGroup<?> group = start(kind);
+        Object closed = group.readShared(state -> {
+            group.close();
+            assertThat(state instanceof WordStore store && store.isClosed).isFalse();
+            assertThatThrownBy(() -> start(kind)).hasMessageContaining("closed while a call to its state was running");
+            Thread.currentThread().interrupt();
+            return state;
+        });
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(closed instanceof WordStore store && store.isClosed).isEqualTo(kind == Kind.STORE);
+        assertThat(start(kind).readShared(ReadSharedTest::size)).isEqualTo(kind == Kind.STORE ? 2 : 1);
+    }
+
+    @Test
+    void aNestedReadOfAnotherGroupWaitsForItsCommands() throws Exception {
+        RaftGroups host = host(new Members("n1"));
+        RaftGroup<Words> first = host.start("first", Words::new);
+        RaftGroup<Words> second = host.start("second", Words::new);
+        CompletableFuture<Integer> reader = hold(second, LINEARIZABLE, ReadSharedTest::size);
+        CompletableFuture<byte[]> command = second.propose(command("tea=1"));
+        awaitRejection(second, LOCAL, "timed out behind a command");
+
+        assertThatThrownBy(() -> first.readShared(state -> second.readShared(LOCAL, Duration.ZERO, other -> 0)))
+                .hasMessageContaining("timed out behind a command");
+        release.complete(null);
+        get(CompletableFuture.allOf(reader, command));
+    }
+
+    @Test
+    void aNestedLeaseReadFailsOnceACommandIsCommitted() throws Exception {
+        RaftGroup<?> group = start(Kind.STATE);
+        CompletableFuture<Integer> nested = hold(group, LOCAL, state -> group.readShared(LEASE, ReadSharedTest::size));
+        CompletableFuture<byte[]> command = group.propose(command("milk=1"));
+        awaitRejection(group, LOCAL, "timed out behind a command");
+        awaitRejection(group, LEASE, "timed out;");
+
+        release.complete(null);
+        assertThatThrownBy(() -> get(nested)).hasCauseInstanceOf(IllegalStateException.class);
+        get(command);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRemovedMemberServesOnlyTheLevelsThatNeedNoLeader() throws Exception {
+        Members members = new Members("n1", "n2");
+        List<RaftGroup<Words>> both = members.addresses.keySet().stream()
+                .map(id -> start(withDefaultTimeouts(members, id).state(Words::new)))
+                .toList();
+        RaftGroup<Words> leader = leaderOf(both);
+        RaftGroup<Words> removed = both.get(1 - both.indexOf(leader));
+        get(leader.propose(command("tea=1")));
+        assertThat(removed.readShared(ReadSharedTest::size)).isEqualTo(1);
+        get(leader.changeMembers(new MembershipChange.Remove(removed.id())));
+        await(() -> removed.status().exclusion().isPresent());
+        get(leader.propose(command("milk=1")));
+
+        for (ReadConsistency consistency : List.of(LOCAL, SESSION)) {
+            assertThat(removed.readShared(consistency, ReadSharedTest::size)).isEqualTo(1);
+        }
+        for (ReadConsistency consistency : List.of(LINEARIZABLE, LEASE)) {
+            assertThatThrownBy(() -> removed.readShared(consistency, Duration.ofMillis(100), ReadSharedTest::size))
+                    .isInstanceOf(NotAppliedException.class);
+        }
     }
 
     @Test

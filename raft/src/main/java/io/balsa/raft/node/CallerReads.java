@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ final class CallerReads {
     private final NodeLife life;
     private final NodeMachinery machinery;
     private final SharedReaders readers;
+    private final AtomicReference<Runnable> whenIdle = new AtomicReference<>();
 
     /** Unlike an exception of the query, this never leaves the class. */
     private static final class Unserved extends Exception {
@@ -85,6 +87,8 @@ final class CallerReads {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return unserved.apply("the calling thread was interrupted");
+        } finally {
+            runIfIdle();
         }
     }
 
@@ -182,5 +186,26 @@ final class CallerReads {
             LockSupport.parkNanos(this, POLL_NANOS);
         }
         return true;
+    }
+
+    /** Runs an action once no query runs on a stopped node: now, or on the thread of the last one. */
+    void whenIdle(Runnable action) {
+        whenIdle.set(action);
+        runIfIdle();
+    }
+
+    private void runIfIdle() {
+        Runnable action = whenIdle.get();
+        if (action != null && readers.isEmpty() && whenIdle.compareAndSet(action, null)) {
+            // The reader may have been cancelled, and an interrupted thread can't use files.
+            boolean wasInterrupted = Thread.interrupted();
+            try {
+                action.run();
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
     }
 }

@@ -518,12 +518,13 @@ public final class RaftNode implements RaftService, AutoCloseable {
             long millis = description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS;
             long deadlineNanos = SystemClock.INSTANCE.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
             boolean ended = machinery.tasks.join(millis) && driver.hardStates().await(millis);
-            ended &= callerReads.awaitIdle(deadlineNanos);
+            boolean isIdle = callerReads.awaitIdle(deadlineNanos);
             closeQuietly("transport", description.transport);
-            if (ended) {
-                closeQuietly("log", description.log);
-                closeQuietly("hard state", description.hardStates);
-                description.snapshots.ifPresent(storage -> closeQuietly("snapshots", storage));
+            if (ended && isIdle) {
+                closeStorage();
+            } else if (ended) {
+                LOG.warn("node {}: its storage stays open until a function of readShared returns", id);
+                callerReads.whenIdle(this::closeStorage);
             } else {
                 driver.hardStates().abandon();
                 // Closing a file under a thread that still writes to it could do more harm than leaving it open.
@@ -532,6 +533,16 @@ public final class RaftNode implements RaftService, AutoCloseable {
         }
         life.tellEnd();
         life.close();
+    }
+
+    /** The log comes last, since no other node can open the store while the log is open. */
+    private void closeStorage() {
+        try {
+            description.snapshots.ifPresent(storage -> closeQuietly("snapshots", storage));
+        } finally {
+            closeQuietly("hard state", description.hardStates);
+            closeQuietly("log", description.log);
+        }
     }
 
     /** Counts the request until its callback has run, so that with slow callbacks requests are refused instead of piling up. */

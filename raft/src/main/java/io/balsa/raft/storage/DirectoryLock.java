@@ -164,7 +164,7 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Finds a running node whose file {@code lock} was deleted: its log is still open. */
+    /** Finds a node whose log is still open: its file {@code lock} was deleted, or it could not finish closing. */
     private static void checkLogIsFree(Path directory, String advice) throws IOException {
         try {
             if (Files.exists(markOf(directory))) {
@@ -176,12 +176,13 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     private static DataDirectoryException logInUse(Path directory, FileClaim.HeldException cause, String advice) {
+        String why = ", whose log is still open: the node was closed while a call to its state was running,"
+                + " or its file '" + FILE + "' was deleted";
         return inUse(
                 directory,
                 cause.contentOfOtherProcess().isPresent()
-                        ? "another process, although its file '" + FILE + "' was deleted; fuser " + markOf(directory)
-                                + " names the process" + advice
-                        : "another node in this process, although its file '" + FILE + "' was deleted" + advice);
+                        ? "another process" + why + "; fuser " + markOf(directory) + " names the process" + advice
+                        : "another node in this process" + why + advice);
     }
 
     private static Path markOf(Path directory) {

@@ -289,6 +289,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         } catch (Exception | Error failure) {
             attempt.discard();
             if (!isStopping) {
+                machine.requestReopenAfter(failure);
                 fail(failure, attempt.isCorrupt());
             }
         }

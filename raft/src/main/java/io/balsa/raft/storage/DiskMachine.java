@@ -5,6 +5,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.LogStorage;
@@ -28,9 +29,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
@@ -43,6 +46,7 @@ import java.util.stream.LongStream;
  * @param <S> the type of the store
  */
 public final class DiskMachine<S extends DiskState> implements HostedMachine {
+    private static final Log LOG = Log.of(DiskMachine.class);
     private static final long CLOSE_SECONDS = 30;
 
     private final DiskState.Opener<S> opener;
@@ -86,6 +90,12 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     /** A sync that is retried can succeed although data was lost, so only {@link #recoverFromSync} clears this. */
     private volatile RuntimeException syncFailure;
+
+    /** Of the open store. */
+    private volatile StoreInterrupts interrupts = new StoreInterrupts();
+
+    /** The failure that has shown that a read has closed a channel of the open store; null if there is none. */
+    private final AtomicReference<Throwable> closedChannel = new AtomicReference<>();
 
     /** @param group the same on all members, and different for other groups */
     public DiskMachine(DiskState.Opener<S> opener, StoreDirectory directory, String group, String wayOut) {
@@ -133,6 +143,56 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             return store != null;
         } finally {
             lock.readLock().unlock();
+        }
+    }
+
+    /**
+     * Runs a function of the application on the open store, which is reopened if the function meets a closed channel.
+     *
+     * @param isShared whether the current thread is the application's, which may interrupt it
+     */
+    public <T, R> R runRead(Function<? super T, ? extends R> query, T open, boolean isShared) {
+        StoreInterrupts current = interrupts;
+        if (isShared) {
+            current.beginSharedRead();
+        }
+        try {
+            return query.apply(open);
+        } catch (Throwable failure) {
+            current.noteFailedRead(failure);
+            requestReopenAfter(failure);
+            throw failure;
+        } finally {
+            current.noteStatus();
+        }
+    }
+
+    /**
+     * Has the applier reopen the store if a call has met a channel that a read has closed, and returns whether that is
+     * the case. From any thread that keeps the store open.
+     */
+    boolean requestReopenAfter(Throwable failure) {
+        boolean isClosedByRead = interrupts.hasClosedChannel(failure);
+        if (isClosedByRead && closedChannel.compareAndSet(null, failure)) {
+            snapshots.runOnApplier(this::recoverFromInterrupt);
+        }
+        return isClosedByRead;
+    }
+
+    /** Reopens a store whose channel a read has closed, and syncs it. By the applier only. */
+    private void recoverFromInterrupt() {
+        Throwable cause = closedChannel.get();
+        if (cause == null) {
+            return;
+        }
+        IllegalStateException failure = new IllegalStateException(describe("reopen after an interrupt", cause), cause);
+        // The sessions have not yet filtered the commands of a store that is ahead, so those can't be replayed.
+        if (!reopenAt(position, appliedIndex, failure)) {
+            throw failure;
+        }
+        if (position.index() > 0) {
+            // A sync that keeps failing must halt the member now, before another read can be blamed for it.
+            syncOnApplier();
         }
     }
 
@@ -235,6 +295,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     private void openStore() {
         survivedOverflows = RunningCopy.overflows();
+        interrupts = new StoreInterrupts();
+        closedChannel.set(null);
         store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
         byte[] stored = call("return its position", store::position);
         position = StorePosition.decode(stored, group)
@@ -318,6 +380,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     @Override
     public List<byte[]> applyAll(List<LogEntry> entries) {
         recoverFromSync();
+        recoverFromInterrupt();
         List<DiskState.Command> commands = new ArrayList<>(entries.size());
         List<GroupSessions.Step> steps = new ArrayList<>(entries.size());
         for (LogEntry logged : entries) {
@@ -356,7 +419,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     /**
-     * Gives the store the commands of some entries. It survives a checkpoint that fills the disk.
+     * Gives the store the commands of some entries. It survives an interrupted read, and a checkpoint that fills the
+     * disk.
      *
      * @param isReplay whether the entries have had their responses
      * @return the results; empty if the store has failed after it had written the batch
@@ -377,7 +441,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             return Optional.of(results);
         } catch (Exception failure) {
             String name = store.getClass().getSimpleName();
-            if (RunningCopy.hasCaused(failure, survivedOverflows) && reopenAt(before, failure)) {
+            if ((interrupts.mayHaveCaused(failure) || RunningCopy.hasCaused(failure, survivedOverflows))
+                    && reopenAt(before, before.index(), failure)) {
                 if (position.equals(before)) {
                     // The store may have changed the bytes of the first attempt.
                     return write(replay.commandsOf(entries, before.index()), entries, last, isReplay);
@@ -402,17 +467,22 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /**
      * Does what a restart would: drops what a failed batch has left in the store, and applies the commands again that the store has lost with it.
      *
+     * @param lastIndex of the entries that may be replayed
      * @param failure gets further failures as suppressed ones
      * @return whether the store is open, at that position or beyond
      */
-    private boolean reopenAt(StorePosition target, Exception failure) {
+    private boolean reopenAt(StorePosition target, long lastIndex, Exception failure) {
         lock.writeLock().lock();
         boolean isRepaired = false;
         try {
             if (!isClosing) {
+                LOG.warn(
+                        "the store in {} is reopened, since an interrupted read or a full disk has made it fail: {}",
+                        directory.store(),
+                        Objects.requireNonNullElse(closedChannel.get(), failure).toString());
                 closeAfter(failure);
                 openStore();
-                replayLost(target.index());
+                replayLost(lastIndex);
                 isRepaired = position.index() >= target.index();
             }
         } catch (IOException | RuntimeException another) {
@@ -478,6 +548,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             store.sync();
             syncedOverflows = overflows;
         } catch (Exception failure) {
+            // A closed channel, unlike other errors, does not mean that the operating system has dropped writes.
+            if (requestReopenAfter(failure)) {
+                throw new StorageException(describe("sync", failure), failure);
+            }
             // No StorageException, which the snapshot writer would take for a reason to try again.
             syncFailure = new IllegalStateException(describe("sync", failure), failure);
             throw syncFailure;
@@ -494,6 +568,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 throw failure;
             }
             syncOnApplier();
+        } catch (StorageException closedByRead) {
+            recoverFromInterrupt();
         }
     }
 
@@ -523,7 +599,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             return false;
         }
         long overflows = RunningCopy.overflows();
-        if (!reopenAt(position, syncFailure)) {
+        if (!reopenAt(position, appliedIndex, syncFailure)) {
             throw syncFailure;
         }
         syncFailure = null;
@@ -531,9 +607,20 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         return true;
     }
 
+    private byte[] storedPosition() {
+        try {
+            return call("return its position", store::position);
+        } catch (StorageException failure) {
+            if (!interrupts.mayHaveCaused(failure) || !reopenAt(position, appliedIndex, failure)) {
+                throw failure;
+            }
+            return storedPosition();
+        }
+    }
+
     @Override
     public Snapshot cutSnapshot() {
-        if (!Arrays.equals(call("return its position", store::position), position.encode(group))) {
+        if (!Arrays.equals(storedPosition(), position.encode(group))) {
             throw new IllegalStateException(
                     store.getClass().getSimpleName()
                             + ".position() does not return what the last apply() was given. Store the position with every batch, also an empty one");
@@ -716,11 +803,16 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         snapshots.abandon();
         S open = store;
         store = null;
-        if (open != null) {
-            call("close", () -> {
+        try {
+            if (open != null) {
                 open.close();
-                return null;
-            });
+            }
+        } catch (Exception failure) {
+            if (!interrupts.mayHaveCaused(failure)) {
+                throw new StorageException(describe("close", failure), failure);
+            }
+            // The log has all that the store has not synced.
+            LOG.warn("{}, after an interrupted read", describe("close", failure));
         }
     }
 
@@ -732,7 +824,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
     }
 
-    private String describe(String what, Exception failure) {
+    private String describe(String what, Throwable failure) {
         return "the application's store in " + directory.store() + " failed to " + what + ": " + failure;
     }
 }

@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.SessionCommand;
@@ -17,6 +21,9 @@ import io.balsa.raft.sessions.SessionCommand.Outcome;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,13 +32,14 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A store fails because a checkpoint has filled the disk, and is then reopened with any of its earlier states. */
+/** A store fails because a checkpoint has filled the disk or a read was interrupted, and is then reopened. */
 class OverflowRecoveryTest {
     private static final long SESSION = SessionCommand.idOf(1, 0);
 
@@ -44,6 +52,8 @@ class OverflowRecoveryTest {
     private final Queue<String> syncErrors = new ArrayDeque<>();
     private final Queue<Runnable> applier = new ArrayDeque<>();
     private DiskMachine<Store> machine;
+    private CheckpointStorage checkpoints;
+    private IOException checkpointError = new IOException("No space left on device");
     private boolean failsToClose;
     private boolean isConcurrent;
 
@@ -78,7 +88,7 @@ class OverflowRecoveryTest {
 
         @Override
         public void checkpoint(Path directory) throws IOException {
-            throw new IOException("No space left on device");
+            throw checkpointError;
         }
 
         @Override
@@ -97,8 +107,8 @@ class OverflowRecoveryTest {
     @BeforeEach
     void open() {
         machine = new DiskMachine<>(directory -> new Store(), GroupLayout.storeOf(data), "group", "rebuild it");
-        ((CheckpointStorage) machine.open(log, new MemorySnapshotStorage()))
-                .attach(new Checkpoints.Node(() -> 0, () -> {}, () -> {}, applier::add));
+        checkpoints = (CheckpointStorage) machine.open(log, new MemorySnapshotStorage());
+        checkpoints.attach(new Checkpoints.Node(() -> 0, () -> {}, () -> {}, applier::add));
     }
 
     private Written latest() {
@@ -237,6 +247,87 @@ class OverflowRecoveryTest {
         syncErrors.addAll(Collections.nCopies(failures, error));
 
         assertThatThrownBy(machine::cutSnapshot).hasMessageContaining(error);
+    }
+
+    private void interruptRead() {
+        machine.runRead(
+                store -> {
+                    Thread.currentThread().interrupt();
+                    return null;
+                },
+                machine.store(),
+                true);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    private void failRead() {
+        assertThatThrownBy(() -> machine.runRead(
+                        store -> {
+                            throw new UncheckedIOException(new ClosedByInterruptException());
+                        },
+                        machine.store(),
+                        true))
+                .isInstanceOf(UncheckedIOException.class);
+    }
+
+    /** Otherwise the store might write the batch and then fail, which loses the results. */
+    @Test
+    void aFailedReadReopensTheStoreBeforeItsNextBatch() throws IOException {
+        applyHistory(2);
+        Store before = machine.store();
+        failRead();
+        batches.subList(3, batches.size()).clear();
+
+        assertThat(Outcome.resultOf(apply(command(3, "c")))).asString(UTF_8).isEqualTo("c");
+        assertThat(machine.store()).isNotSameAs(before);
+        assertThat(latest().text()).isEqualTo("a2p4b6c7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aStoreThatIsAheadOfItsSessionsGetsNoUnfilteredCommand(boolean losesWrites) throws IOException {
+        applyHistory(0);
+        open();
+        failRead();
+        if (losesWrites) {
+            batches.subList(3, batches.size()).clear();
+            assertThatThrownBy(applier.remove()::run).hasMessageContaining("reopen after an interrupt");
+        } else {
+            applier.remove().run();
+        }
+        assertThat(machine.readConcurrently(store -> {})).isEqualTo(!losesWrites);
+        assertThat(latest().text()).isEqualTo(losesWrites ? "a2" : "a2p4b6");
+    }
+
+    @Test
+    void aCheckpointThatMeetsTheClosedChannelReopensTheStore() throws IOException {
+        applyHistory(2);
+        Store before = machine.store();
+        interruptRead();
+        checkpointError = new ClosedChannelException();
+        CompletableFuture<?> unused = checkpoints.request();
+        try (StateMachine.Snapshot cut = machine.cutSnapshot();
+                SnapshotStorage.Writing marker = checkpoints.write(snapshotAt(6))) {
+            cut.writeTo(marker.output());
+        }
+        checkpoints.work();
+
+        applier.remove().run();
+        assertThat(machine.store()).isNotSameAs(before);
+    }
+
+    @Test
+    void onlyAnInterruptedStoreMayFailToCloseForAReceivedCheckpoint() throws Exception {
+        applyHistory(2);
+        failsToClose = true;
+        interruptRead();
+
+        assertThat(machine.tryCheckpoint(data, snapshotAt(9), 0)).isPresent();
+        assertThatThrownBy(() -> machine.tryCheckpoint(data, snapshotAt(9), 0)).hasMessageContaining("failed to close");
+    }
+
+    private static SnapshotMetadata snapshotAt(long index) {
+        return new SnapshotMetadata(index, 1, 0, Configuration.of(List.of(NodeId.of("n1"))));
     }
 
     @Test

@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
         name = "balsa bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, and its Raft library with others, in about 25 minutes.",
+            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, and its Raft library with others,"
+                    + " in about half an hour.",
             "Other options go to JMH, such as -prof gc or -p outstanding=16. With the name of a benchmark, JMH runs it directly. See bench/README.md."
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -105,8 +106,10 @@ public final class BenchCommand implements Callable<Integer> {
         } else if (choice.full) {
             preset = "full";
             own.defaults(1, WARM_UP_SECONDS, 15);
+        } else if (preset.equals("comparison")) {
+            own.defaults(1, RunOptions.LONG_WARM_UP_SECONDS, 5);
         } else {
-            own.defaults(1, WARM_UP_SECONDS, preset.equals("comparison") ? 5 : MEASURED_SECONDS);
+            own.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
         }
         boolean searchesAll = own.only != null && choice.preset == null && preset.equals("comparison");
         List<Trial> trials = searchesAll
@@ -268,6 +271,7 @@ public final class BenchCommand implements Callable<Integer> {
                 .map(word -> word.matches("[-\\w=,./]+") ? word : "'" + word + "'")
                 .collect(Collectors.joining(" ", "./balsa bench ", ""));
         return new Harness(preset, trials, options, out)
-                .run(command.replaceAll(" --(page|directory)[ =]\\S+", "").strip());
+                .run(command.replaceAll(" --(page|directory)[ =]\\S+| --resume", "")
+                        .strip());
     }
 }

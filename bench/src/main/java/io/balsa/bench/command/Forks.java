@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.openjdk.jmh.results.RunResult;
@@ -36,12 +39,24 @@ final class Forks {
     private final RunOptions options;
     private final String java;
 
+    /** By the jar of another build: what precedes this JVM's class path in its trials. */
+    private final Map<Path, String> otherBuilds = new HashMap<>();
+
     Forks(RunOptions options) throws IOException {
         this.options = options;
         String plain = options.jmh().getJvm().orElse(Utils.getCurrentJvm());
         this.java = options.syncDelay > 0
                 ? delayingSyncs(plain, options.syncDelay, options.directory).toString()
                 : plain;
+        for (Path jar : Arrays.asList(options.before, options.after)) {
+            if (jar != null) {
+                Path relinked = options.directory.resolve("relinked-" + otherBuilds.size() + ".jar");
+                new MovedClasses(jar).writeRelinkedBenchmarks(relinked);
+                otherBuilds.put(
+                        jar.toAbsolutePath(),
+                        relinked.toAbsolutePath() + File.pathSeparator + jar.toAbsolutePath() + File.pathSeparator);
+            }
+        }
     }
 
     /** Compiles a wrapper that runs the program with slower syncs. */
@@ -111,8 +126,8 @@ final class Forks {
                 .map(Path::toAbsolutePath);
     }
 
-    private String classPath(Trial trial) {
-        return jar(trial).map(first -> first + File.pathSeparator).orElse("") + System.getProperty(CLASS_PATH);
+    String classPath(Trial trial) {
+        return jar(trial).map(otherBuilds::get).orElse("") + System.getProperty(CLASS_PATH);
     }
 
     Options jmhOptions(Trial trial, Path files, boolean inTurns) {

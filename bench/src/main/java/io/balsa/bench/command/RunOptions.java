@@ -13,6 +13,9 @@ import picocli.CommandLine.Parameters;
 
 /** The options that all presets share. A field is null if its option is not given. */
 final class RunOptions {
+    /** On two cores, Balsa's servers need up to this long to reach a flat rate. */
+    static final int LONG_WARM_UP_SECONDS = 80;
+
     @Option(
             names = "--only",
             paramLabel = "PATTERN",
@@ -92,7 +95,7 @@ final class RunOptions {
         }
         rounds = jmh().getForkCount().orElse(rounds);
         minRounds = Objects.requireNonNullElse(rounds, Math.max(published ? 3 : 1, defaultRounds));
-        maxWarmUp = Objects.requireNonNullElse(maxWarmUp, published ? 80 : defaultMaxWarmUp);
+        maxWarmUp = Objects.requireNonNullElse(maxWarmUp, published ? LONG_WARM_UP_SECONDS : defaultMaxWarmUp);
         // Forks differ more than the iterations of one, so a longer measurement would hardly narrow the interval.
         measure = Objects.requireNonNullElse(measure, Math.max(published ? 8 : 0, defaultMeasure));
         if (minRounds < 1

@@ -86,8 +86,10 @@ final class Chart {
             long length = Math.round(BAR * figure.value() / max);
             long error = Math.round(BAR * figure.error() / max);
             long end = LEFT + length + error;
-            String colour = cell.getKey().startsWith(Figures.BALSA) ? "#e0a030" : "#b8c0c8";
-            parts.add(text(8, y, Tables.title(cell.getKey())));
+            String title = Tables.title(cell.getKey());
+            boolean isBalsa = cell.getKey().startsWith(Figures.BALSA) || title.startsWith("Balsa");
+            String colour = isBalsa ? "#e0a030" : "#b8c0c8";
+            parts.add(text(8, y, title));
             parts.add(Markup.of(
                     "path d='M" + LEFT + " " + (y - 4) + "h" + length + "' stroke-width='13' stroke='" + colour + "'"));
             parts.add(Markup.of("path d='M" + (LEFT + Math.max(0, length - error)) + " " + (y - 4) + "H" + end

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
@@ -127,10 +128,12 @@ public final class Figures {
                 .containsKey(round);
     }
 
-    Figures without(String column) {
+    Figures where(BiPredicate<String, Cell> isKept) {
         Figures rest = new Figures();
         rows.forEach((row, cells) -> rest.rows.put(row, new LinkedHashMap<>(cells)));
-        rest.rows.values().forEach(cells -> cells.remove(column));
+        for (Map<String, Cell> cells : rest.rows.values()) {
+            cells.entrySet().removeIf(entry -> !isKept.test(entry.getKey(), entry.getValue()));
+        }
         return rest;
     }
 

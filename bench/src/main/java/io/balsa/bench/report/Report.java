@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,46 +111,52 @@ public record Report(String section, Figures figures, Map<String, String> facts)
 
     /** Replaces this run's section and its chart. A page describes one version, so it omits an earlier build. */
     public void publish(Path page) throws IOException {
+        Map<String, String> shownFacts = new LinkedHashMap<>(facts);
+        shownFacts.computeIfPresent("Run", (name, run) -> run.replaceAll(" --before[ =]('[^']*'|[^ `]+)", ""));
+        Report shown = new Report(section, figures.where((column, cell) -> !column.equals("before")), shownFacts);
         for (Path each : List.of(page, detailsOf(page))) {
             if (sectionIn(each).isPresent()) {
-                publish(each, sectionIn(each).orElseThrow());
+                shown.publish(each, sectionIn(each).orElseThrow());
             }
         }
     }
 
     private void publish(Path page, String name) throws IOException {
-        Figures shown = figures.without("before");
+        String run = facts.getOrDefault("Run", "");
         String machine = facts.getOrDefault("Machine", "") + "\n\n";
-        boolean isReadme = name.equals(SUMMARY) && detailsOf(page).equals(page);
-        if (isReadme) {
-            replace(page, fill(textOf(page), name, SummaryTables.plain(shown) + machine));
-            return;
+        String findings = Tables.findings(figures).markdown(false) + factList();
+        String content;
+        if (name.equals(SUMMARY) && detailsOf(page).equals(page)) {
+            String command = run.substring(0, run.indexOf('`', 1) + 1);
+            content = SummaryTables.plain(figures) + command + " on " + machine;
+        } else if (name.equals(SUMMARY)) {
+            content = SummaryTables.detailed(figures) + run + " " + machine + chart(page, name);
+        } else if (name.equals(COMPARISON) && page.endsWith("benchmarks.md")) {
+            content = Tables.details(figures).markdown(false) + findings;
+        } else {
+            content = chart(page, name) + Tables.results(figures).markdown(false) + findings;
         }
-        String image = "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
-        replace(
-                page.toAbsolutePath().resolveSibling(image),
-                Chart.draw(shown.rows).source() + "\n");
-        String chart = "![The results as bars](" + image + ")\n\n";
-        String text = fill(
-                textOf(page),
-                name,
-                name.equals(SUMMARY)
-                        ? SummaryTables.detailed(shown) + facts.getOrDefault("Run", "") + " " + machine + chart
-                        : chart
-                                + Tables.results(shown).markdown(false)
-                                + Tables.findings(shown).markdown(false)
-                                + factList());
+        String text = fill(textOf(page), name, content);
         if (name.equals(COMPARISON)) {
             text = fill(
                     text,
                     "profile",
                     Tables.processes(
-                                    shown,
+                                    figures,
                                     (row, column) -> column.equals(Figures.BALSA)
                                             && row.matches("(free lock|registration|lease).*"))
                             .markdown(false));
         }
         replace(page, text);
+    }
+
+    /** Writes the chart of a section, and returns the Markdown that shows it. */
+    private String chart(Path page, String name) throws IOException {
+        String image = "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
+        replace(
+                page.toAbsolutePath().resolveSibling(image),
+                Chart.draw(figures.rows).source() + "\n");
+        return "![The results as bars](" + image + ")\n\n";
     }
 
     private static Pattern between(String name) {

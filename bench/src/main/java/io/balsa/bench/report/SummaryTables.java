@@ -12,9 +12,12 @@ final class SummaryTables {
     /** Ratios differ by almost this factor between runs, which the interval of one round does not show. */
     private static final double MIN_LEAD = 1.2;
 
+    /** A blocking read runs on the caller's thread in Balsa and in a callback in SOFAJRaft, so it gets no verdict. */
+    private static final String LIBRARY_ROWS = "Raft (?!core|.*blocking callers).*";
+
     private static final List<Subject> SUBJECTS = List.of(
             new Subject("Locks and discovery", "(?!Raft ).*", List.of(Figures.BALSA, "redis", "zookeeper", "consul")),
-            new Subject("Raft library", "Raft (?!core).*", List.of(Figures.BALSA, "jgroups-raft", "sofa-jraft")));
+            new Subject("Raft library", LIBRARY_ROWS, List.of(Figures.BALSA, "jgroups-raft", "sofa-jraft")));
 
     private record Subject(String title, String rowPattern, List<String> columns) {
         boolean shows(String row, String column) {

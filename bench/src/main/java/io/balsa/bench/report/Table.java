@@ -21,6 +21,17 @@ record Table(int labels, List<List<String>> lines) {
                 .toList();
     }
 
+    Table without(List<String> headings) {
+        List<List<String>> narrower = new ArrayList<>();
+        for (List<String> line : lines) {
+            narrower.add(IntStream.range(0, line.size())
+                    .filter(column -> !headings.contains(lines.get(0).get(column)))
+                    .mapToObj(line::get)
+                    .toList());
+        }
+        return new Table(labels, narrower);
+    }
+
     /** @param aligned whether cells are padded, for a terminal */
     String markdown(boolean aligned) {
         List<List<String>> all = new ArrayList<>(lines);

@@ -32,6 +32,7 @@ public final class Tables {
             Map.entry("default consul", "Consul, default timeouts"),
             Map.entry("consul without adapter", "Consul, no adapter"),
             Map.entry("balsa-chronicle", "Chronicle Queue log"),
+            Map.entry("locked map", "Map with read-write lock"),
             Map.entry("sofa-jraft", "SOFAJRaft"),
             Map.entry("ratis", "Ratis"),
             Map.entry("aeron-cluster", "Aeron Cluster"),
@@ -51,6 +52,8 @@ public final class Tables {
             ProcessCosts.CPU,
             ProcessCosts.IDLE,
             ProcessCosts.CLIENT_SHARE));
+
+    private static final String RATIO = "Balsa ÷ product";
 
     private Tables() {}
 
@@ -73,8 +76,8 @@ public final class Tables {
         lines.add(List.of(
                 "operation",
                 "product",
-                "score",
-                "Balsa ÷ product",
+                Figures.SCORE,
+                RATIO,
                 "p50, ms",
                 "p50 ÷ floor",
                 "p99, ms",
@@ -105,6 +108,12 @@ public final class Tables {
             }
         });
         return new Table(2, lines);
+    }
+
+    /** The results that the summary lacks. */
+    static Table details(Figures figures) {
+        return results(figures.where((column, cell) -> !cell.rounds("p50").isEmpty()))
+                .without(List.of(Figures.SCORE, RATIO));
     }
 
     /** What the benchmarks and JMH's profilers have found besides rates and latencies. */

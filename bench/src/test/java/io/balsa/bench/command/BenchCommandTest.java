@@ -40,7 +40,7 @@ class BenchCommandTest {
             delimiter = ';',
             textBlock =
                     """
-                    -f 2                                          ; 84 trials
+                    -f 2                                          ; 86 trials
                     --only ^free -p outstanding=16 -prof gc       ; free lock: consul, 16 in flight
                     --only ^free -p rate=50                       ; free lock: balsa, 256 in flight, rate=50
                     --only ^free -p backend=NATIVE,REDIS          ; 2 trials
@@ -116,6 +116,26 @@ class BenchCommandTest {
                 .execute(Stream.concat(Stream.of(preset), Stream.of("--list")).toArray(String[]::new));
 
         assertThat(output.toString()).startsWith(trials + " trials").contains(listed);
+    }
+
+    @Test
+    void theDefaultRunWarmsUpAsLongAsAPublishedOne() {
+        run("--published --rounds 1 --measure 5 --list");
+        String published = output.toString();
+        output.getBuffer().setLength(0);
+
+        run("--list");
+
+        assertThat(output).hasToString(published);
+    }
+
+    @Test
+    void everyRowOfTheComparisonHasAColumnForAnEarlierBuild() throws IOException {
+        run("--before pom.xml --list");
+
+        assertThat(new Presets(name -> List.of()).trials("comparison"))
+                .allSatisfy(trial -> assertThat(output.toString().lines())
+                        .contains(trial.inColumn(Trial.BEFORE).name()));
     }
 
     @Test

@@ -189,6 +189,43 @@ class ReportTest {
     }
 
     @Test
+    void blockingReadsStandBesideTheLockedMapAndGetNoVerdict() {
+        String row = "Raft lease read, 16 blocking callers";
+        figures.cell(row, "balsa").put(Figures.SCORE, 1, 900, "ops/s");
+        figures.cell(row, "sofa-jraft").put(Figures.SCORE, 1, 9, "ops/s");
+        figures.cell(row, "locked map").put(Figures.SCORE, 1, 450, "ops/s");
+
+        assertThat(SummaryTables.plain(figures)).doesNotContain(row);
+        assertThat(SummaryTables.detailed(figures).lines())
+                .containsSequence(
+                        "| " + row + " | Balsa | 900 |",
+                        "| " + row + " | SOFAJRaft | 9 (100×) |",
+                        "| " + row + " | Map with read-write lock | 450 (2×) |");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"balsa, true", "embedded, true", "embedded follower, true", "balsa-chronicle, true", "floor, false"})
+    void eachSetupOfBalsaHasItsColor(String column, boolean isBalsa) {
+        String chart = Chart.draw(Map.of(ROW, Map.of(column, figures.cell(ROW, column))))
+                .source();
+
+        assertThat(chart.contains("#e0a030")).isEqualTo(isBalsa);
+    }
+
+    @Test
+    void readmeNamesTheCommandAndIgnoresAnEarlierBuild() throws IOException {
+        Path readme = Files.copy(Path.of("../README.md"), directory.resolve("README.md"));
+        figures.cell(ROW, "before").put(Figures.SCORE, 1, 7777, "ops/s");
+        String run = "`./balsa bench --before /old/balsa.jar --measure 9` on Monday. Rounds: 1.";
+
+        new Report("comparison", figures, Map.of("Run", run, "Machine", "a laptop.")).publish(readme);
+
+        assertThat(Files.readString(readme))
+                .contains("| not installed | 2× slower |", "\n`./balsa bench --measure 9` on a laptop.\n")
+                .doesNotContain("7,780");
+    }
+
+    @Test
     void theFirstRunOfAPresetAddsItsSection() throws IOException {
         Path manual = Files.writeString(directory.resolve("performance.md"), "# Performance\n");
         Path details = Files.writeString(directory.resolve("benchmarks.md"), "# Tables\n");
@@ -224,6 +261,10 @@ class ReportTest {
                 .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
                 .contains(Tables.MARKS, "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
         assertThat(Files.readString(details)).containsOnlyOnce("Version <7>").contains("| server 1 | GC 3 | 12 |");
+        assertThat(Files.readString(details))
+                .as("the scores and the chart stand only in the summary")
+                .contains("| " + ROW + " | Balsa | 1.5 |")
+                .doesNotContain("| score |", "comparison.svg");
         assertThat(directory.resolve("docs/images/comparison.svg")).exists();
     }
 }

@@ -1,4 +1,4 @@
-# The two commands of README.md on the three systems. .ci/run has the other checks.
+# The two commands of README.md on the three systems. ci.yml has the other checks.
 name: README
 
 on:

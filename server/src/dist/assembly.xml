@@ -73,6 +73,7 @@
       <excludes>
         <exclude>docs/internals/DIVERGENCES.md</exclude>
         <exclude>docs/internals/cases.md</exclude>
+        <exclude>docs/internals/checks.md</exclude>
         <exclude>docs/internals/code-map.md</exclude>
         <exclude>docs/internals/mechanisms.md</exclude>
         <exclude>docs/internals/javadoc-overview.html</exclude>

@@ -92,7 +92,7 @@ public final class LeasingLock implements DistributedLock {
     public Optional<LockLease> tryAcquire(String key, Duration ttl, Duration wait) {
         if (!wait.isZero() && !hasWarnedOfSelfWait && isExclusive() && isHeldByCaller(key, false)) {
             hasWarnedOfSelfWait = true;
-            LOG.warn("unless it has handed its lease to another thread, {}", SelfWaits.explanation(key));
+            LOG.warn("unless it has handed its lease to another thread, {}", SelfWaits.explanation(key, this, this));
         }
         return LockFutures.joinOrCancel(begin(key, ttl, wait, true, Function.identity()), "acquire lock '" + key + "'");
     }

@@ -8,8 +8,9 @@ import io.balsa.statemachine.session.Session;
  * arrival, so a reader never overtakes a waiting writer.
  *
  * <p>The guarantees of {@link NativeLock} apply here too; its locks are the write locks of the same keys. A reader must release
- * its lock before it acquires the write lock, or it waits for itself. A writer's token is larger than those of all earlier
- * holders. Readers that hold the lock together may have the same token.
+ * its lock before it acquires the write lock, and a writer before it acquires the read lock, or it waits for itself.
+ * So a write lock can't be downgraded, not even through a {@link ThreadBoundLock}. A writer's token is larger than
+ * those of all earlier holders. Readers that hold the lock together may have the same token.
  *
  * <p>Thread-safe. Closing it releases its locks, and leaves the session open.
  */

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether a thread waits for a lease that it acquired itself. That is legal, since it may have handed the lease to another thread,
@@ -59,29 +61,41 @@ final class SelfWaits {
         return List.copyOf(OPEN);
     }
 
-    /** Whether the calling thread holds a lease from a blocking call, or a borrowed one, that certainly excludes another acquisition. */
-    static boolean isCertain(DistributedLock locks, String key) {
+    /**
+     * Explains why the calling thread would wait for itself. Empty unless it holds a lease from a blocking call, or a
+     * borrowed one, that certainly excludes another acquisition.
+     */
+    static Optional<String> certainWait(DistributedLock locks, String key) {
         return locks instanceof LeasingLock wanted
-                && open().stream()
-                        .anyMatch(other -> other.sharesKeysWith(wanted)
-                                && (other.isExclusive() || wanted.isExclusive())
-                                && (other.isHeldByCaller(key, true) || hasBorrowed(other, key)));
+                ? holders(wanted, key, true)
+                        .filter(held -> held.isExclusive() || wanted.isExclusive())
+                        .findFirst()
+                        .map(held -> explanation(key, held, wanted))
+                : Optional.empty();
     }
 
     /** The failure of an acquisition that the calling thread has waited for. */
     static LockNotAcquiredException notAcquired(DistributedLock locks, String key, Duration wait) {
-        boolean isOwn = locks instanceof LeasingLock wanted
-                && open().stream()
-                        .anyMatch(other -> other.sharesKeysWith(wanted)
-                                && (other.isHeldByCaller(key, false) || hasBorrowed(other, key)));
-        return isOwn
-                ? new LockNotAcquiredException(key, wait, explanation(key))
-                : new LockNotAcquiredException(key, wait);
+        Optional<String> selfWait = locks instanceof LeasingLock wanted
+                ? holders(wanted, key, false).findFirst().map(held -> explanation(key, held, wanted))
+                : Optional.empty();
+        return selfWait.map(reason -> new LockNotAcquiredException(key, wait, reason))
+                .orElseGet(() -> new LockNotAcquiredException(key, wait));
     }
 
-    static String explanation(String key) {
+    /** The lock objects through which the calling thread holds the lock that it wants, or works under it. */
+    private static Stream<LeasingLock> holders(LeasingLock wanted, String key, boolean onlyBlocking) {
+        return open().stream()
+                .filter(other -> other.sharesKeysWith(wanted)
+                        && (other.isHeldByCaller(key, onlyBlocking) || hasBorrowed(other, key)));
+    }
+
+    static String explanation(String key, LeasingLock held, LeasingLock wanted) {
+        // A ThreadBoundLock reenters only the kind of lock that its thread holds.
+        String remedy = held.isExclusive() == wanted.isExclusive()
+                ? "or lock it both times through a ThreadBoundLock of the same DistributedLock, which is reentrant"
+                : "since a writer can't take the read lock, and a reader can't take the write lock";
         return "this thread waits for itself: it acquired the lock '" + key
-                + "' before, or works under it, and that lease is still held;"
-                + " release it first, or use ThreadBoundLocks of one DistributedLock, which are reentrant";
+                + "' before, or works under it, and that lease is still held; release it first, " + remedy;
     }
 }

@@ -169,8 +169,9 @@ public final class ThreadBoundLock implements Lock {
             held.count = Math.addExact(held.count, 1);
             return true;
         }
-        if (!wait.isZero() && SelfWaits.isCertain(locks, key)) {
-            throw new IllegalStateException(SelfWaits.explanation(key));
+        Optional<String> selfWait = wait.isZero() ? Optional.empty() : SelfWaits.certainWait(locks, key);
+        if (selfWait.isPresent()) {
+            throw new IllegalStateException(selfWait.get());
         }
         Optional<LockLease> acquired = locks.tryAcquire(key, ttl, wait);
         if (acquired.isPresent()) {

@@ -13,11 +13,14 @@ import io.balsa.lock.ThreadBoundLock;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** A thread that waits for its own lock is told so, whichever kinds of lock meet. */
@@ -68,6 +71,35 @@ class SelfWaitTest extends OneNodeTest {
         try (NativeReadWriteLock locks = NativeReadWriteLock.on(observer)) {
             locks.readLock().acquire("b", TTL);
             assertSelfWait(IllegalStateException.class, new ThreadBoundLock(locks.writeLock(), "b", TTL)::lock);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aThreadThatChangesBetweenReadingAndWritingIsToldToRelease(boolean holdsWrite) {
+        try (NativeReadWriteLock locks = NativeReadWriteLock.on(observer)) {
+            String key = "changes-" + holdsWrite;
+            new ThreadBoundLock(holdsWrite ? locks.writeLock() : locks.readLock(), key, TTL).lock();
+            DistributedLock wanted = holdsWrite ? locks.readLock() : locks.writeLock();
+            List<ThrowingCallable> acquisitions = List.of(
+                    new ThreadBoundLock(wanted, key, TTL)::lock,
+                    () -> wanted.acquire(key, TTL, WAIT),
+                    () -> new ReentrantMutex(wanted, key).acquire(TTL, WAIT));
+            assertThat(acquisitions).allSatisfy(acquisition -> assertThatThrownBy(acquisition)
+                    .hasMessageContaining("release it first, since a writer can't take the read lock")
+                    .hasMessageNotContaining("ThreadBoundLock"));
+        }
+    }
+
+    @Test
+    void aThreadThatReentersIsToldWhichLockAllowsIt() {
+        try (DistributedLock locks = NativeLock.on(observer);
+                DistributedLock others = NativeLock.on(observer)) {
+            new ThreadBoundLock(locks, "reenters", TTL).lock();
+            List<ThrowingCallable> acquisitions = List.of(
+                    new ThreadBoundLock(others, "reenters", TTL)::lock, () -> locks.acquire("reenters", TTL, WAIT));
+            assertThat(acquisitions).allSatisfy(acquisition -> assertThatThrownBy(acquisition)
+                    .hasMessageContaining("both times through a ThreadBoundLock of the same DistributedLock"));
         }
     }
 

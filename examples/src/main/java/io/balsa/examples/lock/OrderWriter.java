@@ -1,8 +1,6 @@
 package io.balsa.examples.lock;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.lock.LockLease;
-import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.lock.fencing.FileFence;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -37,18 +35,18 @@ public final class OrderWriter {
                         .dataDirectory(Path.of("data", id))
                         .start();
                 Session session = node.openSession()) { // waits for the others
-            DistributedLock locks = NativeLock.on(session, LockOptions.renewing());
+            DistributedLock locks = NativeLock.on(session);
             for (int i = 1; i <= ORDERS; i++) {
                 String order = "order " + i + " of " + id + "\n";
-                try (LockLease lease = locks.acquire("orders", Duration.ofSeconds(10), Duration.ofSeconds(30))) {
-                    store.guard(
-                            lease,
-                            file -> { // refuses a token that is older than one it has seen
-                                System.out.print("token " + lease.token() + ": " + order);
-                                file.append(order.getBytes(StandardCharsets.UTF_8));
-                                return null;
-                            });
-                }
+                // The call waits up to 30 s for the lock, renews it, and releases it.
+                locks.withLock("orders", Duration.ofSeconds(30), held -> {
+                    // The fence rejects a token that is older than one it has seen.
+                    return store.guard(held.token(), file -> {
+                        System.out.print("token " + held.token() + ": " + order);
+                        file.append(order.getBytes(StandardCharsets.UTF_8));
+                        return null;
+                    });
+                });
             }
             new CountDownLatch(1).await(); // the node takes part until the process ends; two of three must run
         }

@@ -229,6 +229,7 @@ class DocumentsTest {
                             "ARCHITECTURE.md",
                             "CONTRIBUTING.md",
                             "SECURITY.md",
+                            "examples/README.md",
                             "examples/spring-boot/README.md"),
                     found.stream());
         }

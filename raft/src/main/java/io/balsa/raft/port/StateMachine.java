@@ -15,6 +15,10 @@ import java.util.function.LongSupplier;
  *
  * <p>{@link #apply} must be deterministic: the same entries must give the same state and the same results on every server.
  * So it must not use clocks, random numbers or the order of a hash map. An exception from it halts the node.
+ *
+ * <p>Implement this interface if your state is one long-lived object, such as an injected store: a member keeps its
+ * machine, and restores each snapshot into it. The state must be empty when the member starts, because the member
+ * replays its log. See docs/migrating.md#keep-a-singleton-store for an example whose snapshot is a directory.
  */
 public interface StateMachine {
     /** The value of {@link #nextDeadlineMillis} when no deadline is pending. */
@@ -68,7 +72,8 @@ public interface StateMachine {
 
     /**
      * Takes a snapshot of the state after the last applied entry. This is the quick first part, on the thread that applies
-     * entries.
+     * entries. An exception halts the node; after an {@link IOException} from {@link Snapshot#writeTo}, the node keeps
+     * its log and retries.
      *
      * @return the second part, for another thread. Entries that are applied in the meantime must not change it
      */
@@ -83,7 +88,10 @@ public interface StateMachine {
 
     /** The state as it was at one index. Used by one thread, which may be another one than that of the state machine. */
     interface Snapshot extends AutoCloseable {
-        /** The index of the last entry that the snapshot covers. */
+        /**
+         * The index of the last entry that the snapshot covers, of whatever type. A snapshot may be cut right after
+         * {@link StateMachine#restore}, so write the index into each one, and read it back there.
+         */
         long index();
 
         /** Writes the state. Called at most once. Equal states must give equal bytes on every server. */

@@ -30,6 +30,7 @@ import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.GroupLayout;
+import io.balsa.raft.storage.ImportedState;
 import io.balsa.raft.storage.ImportedStore;
 import io.balsa.raft.workers.StateThreads;
 import java.nio.file.Path;
@@ -539,12 +540,49 @@ public final class RaftGroup<M> implements AutoCloseable {
          */
         public void importStore(Path database) {
             String address = settings.checkedMembers().get(id).toString();
-            Path target = settings.dataDirectory()
+            ImportedStore.createMember(database, importTarget(), settings.clusterId, id, address, settings.encryption);
+        }
+
+        /**
+         * Like {@link #importStore}, for a state in memory: creates the {@link #dataDirectory} of a new group's first
+         * member from a state that the application has loaded. Call it once, on one member, after all other settings
+         * and before {@link #start}; the other members then join. Never call it merely because the directory is empty:
+         * after a lost disk, that begins a second group.
+         *
+         * <p>It writes a snapshot on the calling thread, which {@link #start} restores. A {@link #state} is restored
+         * into a new object, so keep no reference to a large one. The group's time begins at 0.
+         *
+         * @param loaded must not change during this call. It may be the object that {@link #stateMachine} got, whose
+         *     {@link StateMachine#restore} must then replace the loaded data
+         * @throws IllegalArgumentException if a setting is wrong
+         * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is not empty, or the state can't
+         *     be written. A failed write leaves the directory empty
+         */
+        public void importState(M loaded) {
+            Objects.requireNonNull(loaded, "loaded");
+            String address = settings.checkedMembers().get(id).toString();
+            Path target = importTarget();
+            // Without a state, M is Void, which has no instances.
+            Replica<M> replica = newReplica.get();
+            if (replica.store().isPresent()) {
+                throw new IllegalArgumentException(
+                        "node '" + id + "' has a state on disk; close the database, and use importStore(…)");
+            }
+            ImportedState.createMember(
+                    output -> replica.writeSnapshotOf(loaded, output),
+                    target,
+                    settings.clusterId,
+                    id,
+                    address,
+                    settings.encryption);
+        }
+
+        private Path importTarget() {
+            return settings.dataDirectory()
                     .filter(any -> !settings.joining)
                     .orElseThrow(() -> new IllegalArgumentException(
                             "an import begins a new group on disk; remove join() and inMemory() from node '" + id
                                     + "'"));
-            ImportedStore.createMember(database, target, settings.clusterId, id, address, settings.encryption);
         }
 
         /**

@@ -10,6 +10,9 @@ import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.StateKind;
 import io.balsa.raft.verify.StoreDigest;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,6 +74,17 @@ record Replica<M>(
             throw new NotAppliedException("the read was not served: the store is closed; see health()");
         }
         return result.getPlain();
+    }
+
+    /** Writes another object of a state in memory as a snapshot that this replica can restore. */
+    void writeSnapshotOf(M loaded, OutputStream output) throws IOException {
+        if (state.get() == machine) {
+            try (StateMachine.Snapshot snapshot = ((StateMachine) loaded).cutSnapshot()) {
+                snapshot.writeTo(output);
+            }
+        } else {
+            ((ReplicatedStateMachine<?>) machine).write((ReplicatedState) loaded, new DataOutputStream(output));
+        }
     }
 
     Replica<M> asLoaded() {

@@ -94,6 +94,11 @@ class LargeGroupStateTest extends GroupFixture {
         run("host");
     }
 
+    @Test
+    void anImportedStateStartsAndReachesAJoiningMember() throws Exception {
+        run("import");
+    }
+
     private void run(String scenario) throws Exception {
         // Only the optimizing compiler uses the CPU's AES instructions.
         ChildJvm.Ended ended = ChildJvm.run(
@@ -110,6 +115,8 @@ class LargeGroupStateTest extends GroupFixture {
         try {
             if (arguments[0].equals("group")) {
                 test.joinRestartAndCatchUp();
+            } else if (arguments[0].equals("import")) {
+                test.importStartAndJoin();
             } else {
                 test.encryptBackUpAndRestart();
             }
@@ -144,6 +151,34 @@ class LargeGroupStateTest extends GroupFixture {
         assertThat(get(lagging.<Long>read(state -> state.advances)))
                 .isEqualTo(get(leader.<Long>read(state -> state.advances)));
         checkAndClose(lagging, lagging);
+    }
+
+    private void importStartAndJoin() throws Exception {
+        Members members = new Members("n1");
+        RaftGroup.Builder<Blocks> first = encrypted(members, "n1").state(() -> new Blocks(true));
+        first.importState(grown());
+        RaftGroup<Blocks> importer = start(first);
+        checkAndClose(importer, importer);
+
+        RaftGroup<Blocks> leader = start(first.state(() -> new Blocks(false)));
+        members.addresses.putAll(new Members("n2").addresses);
+        RaftGroup<Blocks> joined = start(encrypted(members, "n2").join().state(() -> new Blocks(true)));
+        get(leader.changeMembers(new MembershipChange.AddLearner(NodeId.of("n2"), members.addresses.get("n2"))));
+        joined.awaitReady(TIMEOUT);
+        checkAndClose(joined, joined);
+    }
+
+    /** With the default election timeout, since a single voter waits that long at each start. */
+    private RaftGroup.Builder<Void> encrypted(Members members, String id) {
+        return members.addTo(RaftGroup.builder(id))
+                .dataDirectory(data.resolve(id))
+                .encryption(KEY);
+    }
+
+    private static Blocks grown() {
+        Blocks loaded = new Blocks(true);
+        loaded.apply(GROW);
+        return loaded;
     }
 
     private static void compact(RaftGroup<Blocks> leader) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
+import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
@@ -17,6 +18,8 @@ import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.testrules.TestTimeouts;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -103,6 +106,27 @@ class RestoreRulesTest {
         public void close() {}
     }
 
+    /** The same words in memory. */
+    private static final class Memory implements ReplicatedState {
+        private String words = "";
+
+        @Override
+        public byte[] apply(byte[] command) {
+            words += " " + new String(command, UTF_8);
+            return words.getBytes(UTF_8);
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeUTF(words);
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            words = input.readUTF();
+        }
+    }
+
     @BeforeEach
     void createDatabase() throws IOException {
         Files.writeString(Files.createDirectory(path("db")).resolve("words"), "tea");
@@ -185,14 +209,17 @@ class RestoreRulesTest {
     }
 
     private RaftGroups host(String id) {
+        return keep(
+                hostBuilder(id).eachGroup(group -> group.diskState(Store::new)).open());
+    }
+
+    private RaftGroups.Builder hostBuilder(String id) {
         RaftGroups.Builder builder = RaftGroups.builder(id);
         IDS.forEach(each -> builder.member(each, address(each)));
-        return keep(builder.clusterId("shop")
+        return builder.clusterId("shop")
                 .encryption(KEY)
                 .requestTimeout(TestTimeouts.DEFAULT)
-                .dataDirectory(path(id))
-                .eachGroup(group -> group.diskState(Store::new))
-                .open());
+                .dataDirectory(path(id));
     }
 
     private static String add(RaftGroup<Store> group, String word) {
@@ -241,6 +268,33 @@ class RestoreRulesTest {
         make("shop-2", "n3", "backup restore", "backup").succeeded();
         assertThat(add(keep(member("shop-2", "n3", IDS).start()), "rice")).isEqualTo("tea milk salt rice");
         assertThatThrownBy(member("shop-2", "n2", IDS).join()::start).hasMessageContaining("belongs to cluster 'shop'");
+    }
+
+    @Test
+    void anImportedStateInMemoryReachesBackupsAndAHostOfManyGroups() throws Exception {
+        Memory loaded = new Memory();
+        loaded.words = "tea";
+        RaftGroup.Builder<Memory> builder = member("import", "n2", IDS).state(Memory::new);
+        builder.importState(loaded);
+
+        make("shop", "n1", "recover --yes --group=teas --from", "n2").succeeded();
+        RaftGroups host = keep(hostBuilder("n1").open());
+        assertThat(host.start("teas", Memory::new)
+                        .propose("milk".getBytes(UTF_8))
+                        .join())
+                .asString(UTF_8)
+                .isEqualTo("tea milk");
+        closeAll();
+
+        keep(builder.start()).awaitReady(TestTimeouts.DEFAULT);
+        balsa("backup save " + path("backup"), "n2").succeeded();
+        closeAll();
+        make("shop-2", "n3", "backup restore", "backup").succeeded();
+        RaftGroup<Memory> restored =
+                keep(member("shop-2", "n3", IDS).state(Memory::new).start());
+        assertThat(restored.propose("rice".getBytes(UTF_8)).join())
+                .asString(UTF_8)
+                .isEqualTo("tea rice");
     }
 
     @Test

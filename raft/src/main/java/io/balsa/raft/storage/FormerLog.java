@@ -210,6 +210,29 @@ public final class FormerLog {
         }
     }
 
+    /** Writes each array as a block of the former snapshot. */
+    private static final class BlockOutput extends OutputStream {
+        private final DataOutputStream target;
+
+        BlockOutput(DataOutputStream target) {
+            this.target = target;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            // An empty block would end the snapshot.
+            if (length > 0) {
+                target.writeInt(length);
+                target.write(bytes, offset, length);
+            }
+        }
+    }
+
     /** Writes such a snapshot. */
     static final class Writer {
         private final DataOutputStream output;
@@ -220,18 +243,27 @@ public final class FormerLog {
          */
         Writer(OutputStream target, String storeOwner, long snapshotIndex, long lastIndex, InputStream snapshot)
                 throws IOException {
+            this(target, storeOwner, snapshotIndex, lastIndex, snapshot::transferTo);
+        }
+
+        /** @param snapshot may close its stream, which leaves the target open */
+        Writer(
+                OutputStream target,
+                String storeOwner,
+                long snapshotIndex,
+                long lastIndex,
+                DirectoryOfNewCluster.State snapshot)
+                throws IOException {
             output = new DataOutputStream(new BufferedOutputStream(target));
             output.write(MAGIC);
             output.writeByte(VERSION);
             output.writeUTF(storeOwner);
             output.writeLong(snapshotIndex);
             output.writeLong(lastIndex);
-            byte[] block;
-            do {
-                block = snapshot.readNBytes(BLOCK_BYTES);
-                output.writeInt(block.length);
-                output.write(block);
-            } while (block.length > 0);
+            OutputStream blocks = new BufferedOutputStream(new BlockOutput(output), BLOCK_BYTES);
+            snapshot.writeTo(blocks);
+            blocks.flush();
+            output.writeInt(0);
         }
 
         void add(LogEntry entry) throws IOException {

@@ -16,6 +16,9 @@ public final class ImportedStore implements FormerGroup {
     /** Its owner in a {@link FormerLog}. That of a group has a slash. */
     static final String OWNER = "imported";
 
+    /** There was no entry, so this is the lowest possible one. */
+    static final SnapshotMetadata NO_ENTRY = new SnapshotMetadata(1, 1, 0, Configuration.of(List.of(NodeId.of(OWNER))));
+
     private final Path source;
     private final Map<Path, List<Long>> files;
 
@@ -64,10 +67,9 @@ public final class ImportedStore implements FormerGroup {
         return found;
     }
 
-    /** There was no entry, so this is the lowest possible one. */
     @Override
     public SnapshotMetadata last() {
-        return new SnapshotMetadata(1, 1, 0, Configuration.of(List.of(NodeId.of(OWNER))));
+        return NO_ENTRY;
     }
 
     @Override

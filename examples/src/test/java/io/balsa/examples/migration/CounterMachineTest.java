@@ -45,6 +45,7 @@ class CounterMachineTest {
     private RaftGroup.Builder<Void> builder(int member) {
         RaftGroup.Builder<Void> builder = RaftGroup.builder("n" + member)
                 .dataDirectory(data.resolve("n" + member))
+                .followMemberList()
                 .requestTimeout(TIMEOUT)
                 .validator(CounterMachine::validate);
         for (int i = 0; i < addresses.size(); i++) {
@@ -102,5 +103,32 @@ class CounterMachineTest {
                     .asString(UTF_8)
                     .isEqualTo("2");
         }
+    }
+
+    private RaftGroup<CounterMachine> startFirst(boolean importing, Path oldSnapshot) throws IOException {
+        CounterStore store = stores.get(0);
+        CounterMachine machine = machine(0);
+        RaftGroup.Builder<CounterMachine> builder = builder(0).stateMachine(machine);
+        if (importing) {
+            store.load(oldSnapshot);
+            builder.importState(machine);
+        }
+        return builder.start();
+    }
+
+    @Test
+    void anImportedStoreReachesAnotherMemberAndSurvivesARestart(@TempDir Path oldSnapshot) throws IOException {
+        CounterStore old = new CounterStore();
+        old.increment("tea");
+        old.save(oldSnapshot);
+
+        members.put(0, startFirst(true, oldSnapshot));
+        assertThat(propose(0, "a tea")).isEqualTo("2");
+        members.remove(0).close();
+        members.put(0, startFirst(false, oldSnapshot));
+        start(1);
+
+        assertThat(propose(1, "a tea")).as("a retry").isEqualTo("2");
+        assertThat(teas(1)).isEqualTo(2);
     }
 }

@@ -19,7 +19,8 @@ class GuidesTest {
 
     @Test
     void eachSectionWithCommandsIsTyped() {
-        Set<String> typed = Stream.of(GuidedCluster.class, OperationsIT.class, SecurityIT.class)
+        Set<String> typed = Stream.of(
+                        GuidedCluster.class, OperationsIT.class, SecurityIT.class, KeystoreGuideTest.class)
                 .flatMap(test -> Arrays.stream(test.getDeclaredMethods()))
                 .filter(method -> method.isAnnotationPresent(Follows.class))
                 .flatMap(method ->

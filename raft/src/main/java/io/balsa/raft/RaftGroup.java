@@ -208,7 +208,8 @@ public final class RaftGroup<M> implements AutoCloseable {
     public <R> CompletableFuture<R> read(
             ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
         Objects.requireNonNull(query, "query");
-        return reads.read(query, Durations.toNanos(timeout), bytes -> calls.read(consistency, bytes, timeout));
+        return reads.read(
+                replica.watched(query), Durations.toNanos(timeout), bytes -> calls.read(consistency, bytes, timeout));
     }
 
     /** Reads the latest state with the request timeout; see {@link #readShared(ReadConsistency, Duration, Function)}. */
@@ -225,14 +226,24 @@ public final class RaftGroup<M> implements AutoCloseable {
      * Runs a function once on this member's state, on the calling thread, as under a read lock: beside other calls of this method, and never
      * beside a command. It blocks until the state is as recent as the consistency requires.
      *
+     * <p>Use it for short lookups in a state in memory. Otherwise use {@code read}, and always for a {@link DiskState}:
+     * this method stops commands even on a concurrent store, so a long scan can cost the leadership. An interrupt of
+     * the calling thread also closes a {@code FileChannel} that the function uses. If the store then fails, the member
+     * reopens it and replays its log, and reads may fail until then.
+     *
      * <p><b>The function must tolerate other readers,</b> so it must write nothing, not even a cache or the access order of a {@code LinkedHashMap}.
      * It must return values or copies. This member's commands wait for it, so it should be quick, and must not wait for this group.
      *
-     * @param consistency as for {@link #read(ReadConsistency, Duration, Function)}
+     * <p>Avoid nested reads. One of this member fails if it has to wait for the leader or a command: always with
+     * {@code LINEARIZABLE}, at times with {@code LEASE} and {@code SESSION}, and never with {@code LOCAL}. Threads that
+     * nest reads of two groups in opposite orders can block each other, and both groups' commands, until the timeout.
+     *
+     * @param consistency as for {@link #read(ReadConsistency, Duration, Function)}. A removed member may still serve
+     *     {@code LOCAL} and {@code SESSION}, from a state that no longer advances
      * @param timeout bounds the wait before the function runs. The wait for a running command gets at least 100 ms
      * @return the function's result. What the function throws reaches the caller unwrapped, and harms nothing else
-     * @throws NotAppliedException after the timeout; if this member is closed, halted, removed or diverged; or if the thread is interrupted while it
-     *     waits, and then its interrupt status stays set
+     * @throws NotAppliedException after the timeout; if this member is closed, halted or diverged; or if the thread is
+     *     interrupted while it waits, and then its interrupt status stays set
      * @throws IllegalStateException if it would wait for its own thread, which is in a command or a read of this member
      */
     public <R> R readShared(ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
@@ -414,6 +425,8 @@ public final class RaftGroup<M> implements AutoCloseable {
      * timeout. Then a leader transfers its leadership. Other calls fail, and their exceptions say what is known about them. Closing twice does nothing.
      *
      * <p>No call to the state begins after this method has returned. It waits up to 30 s for one that is running, also on an interrupted thread.
+     * A function of {@link #readShared} that outlasts the wait, or that calls this method itself, keeps the storage
+     * open until it returns. The member can't be started again before that.
      */
     @Override
     public void close() {

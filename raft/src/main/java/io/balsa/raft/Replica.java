@@ -64,13 +64,13 @@ record Replica<M>(
                 machine::store, machine, machine.sessions(), Optional.of(machine::readConcurrently), false);
     }
 
-    /** Runs a function on the current state. A store stays open meanwhile. */
+    /** Runs a function on the current state, on a thread of the application. A store stays open meanwhile. */
     <R> R read(Function<? super M, ? extends R> query) {
-        if (store.isEmpty()) {
+        if (!(machine instanceof DiskMachine<?> disk)) {
             return query.apply(state.get());
         }
         AtomicReference<R> result = new AtomicReference<>();
-        if (!store.get().test(open -> result.setPlain(query.apply(open)))) {
+        if (!store.orElseThrow().test(open -> result.setPlain(disk.runRead(query, open, true)))) {
             throw new NotAppliedException("the read was not served: the store is closed; see health()");
         }
         return result.getPlain();
@@ -85,6 +85,11 @@ record Replica<M>(
         } else {
             ((ReplicatedStateMachine<?>) machine).write((ReplicatedState) loaded, new DataOutputStream(output));
         }
+    }
+
+    /** Wraps a function of {@link RaftGroup#read}, so that a store learns of its failures. */
+    <R> Function<? super M, ? extends R> watched(Function<? super M, ? extends R> query) {
+        return machine instanceof DiskMachine<?> disk ? open -> disk.runRead(query, open, false) : query;
     }
 
     Replica<M> asLoaded() {

@@ -143,6 +143,9 @@ public final class RaftGroup<M> implements AutoCloseable {
      * many may be in flight. One that has failed is never applied after a later one. The outcome is unknown if the timeout ends first; then read the
      * state. Cancelling the future does not take the command back.
      *
+     * <p>Each call is a new command. If your own clients retry, for example at another member, the state must
+     * recognize their request IDs; see docs/migrating.md#deduplicate-your-clients-retries.
+     *
      * <p>Until all members run a version of Balsa with this guarantee, commands may overtake each other, and a failover leaves outcomes unknown.
      *
      * @param command passed to {@link ReplicatedState#apply}; at most 1 MiB, unless the options say otherwise
@@ -599,8 +602,9 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
-         * Replicates a {@link StateMachine} instead of a {@link #state}. It can write a snapshot while it changes. Each
-         * start needs a new object.
+         * Replicates a {@link StateMachine} instead of a {@link #state}. The member keeps this object and restores
+         * snapshots into it, so it can wrap a singleton store. It can write a snapshot while it changes. Each start
+         * needs a new object, whose store is empty unless it was {@linkplain #importState imported}.
          */
         public <N extends StateMachine> Builder<N> stateMachine(N machine) {
             Objects.requireNonNull(machine, "stateMachine");

@@ -16,6 +16,8 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.reads.ConcurrentReads;
+import io.balsa.raft.reads.FunctionReads;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.verify.GroupMarkers;
 import io.balsa.raft.verify.LocalReplica;
@@ -26,6 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
@@ -37,7 +41,7 @@ final class GroupAssembly<M> {
     private final GroupPort port;
     private final String group;
     private final GroupCalls calls;
-    private final FunctionReads<M> reads;
+    private final RunningQueries queries = new RunningQueries();
     private final LeaderListeners leaders;
     private final GroupMachine machine;
     private final LocalReplica verified;
@@ -64,7 +68,6 @@ final class GroupAssembly<M> {
         this.port = port;
         this.group = group;
         this.calls = parts.keep("calls", new GroupCalls(port, group, this::divergence));
-        this.reads = new FunctionReads<>(replica.state());
         this.leaders = new LeaderListeners(member, port.executor(), activities);
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
@@ -82,7 +85,7 @@ final class GroupAssembly<M> {
             // Closing a store waits for its digest anyway.
             parts.keep("digest", verified::awaitEnd);
         }
-        this.machine = new GroupMachine(name, description, replica, reads, leaders, activities, verified);
+        this.machine = new GroupMachine(name, description, replica, queries, leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
     }
@@ -158,19 +161,12 @@ final class GroupAssembly<M> {
             Optional<HostHeartbeats.Replica> heartbeats,
             UnaryOperator<RaftService> hosting,
             Runnable close) {
-        if (machine.allowsConcurrentReads()) {
-            reads.runOn(
-                    parts.keep(
-                            "reads",
-                            new ConcurrentReads<>(
-                                    port.reads(),
-                                    read -> replica.store()
-                                            .orElseThrow()
-                                            .test(store -> activities.run(Part.READ, false, () -> read.accept(store))),
-                                    port.answers(),
-                                    options.maxPendingReads())),
-                    port.timer());
-        }
+        FunctionReads<M> reads = new FunctionReads<>(
+                calls.readClient(),
+                node::submitBatch,
+                replica.state(),
+                concurrentReads(options),
+                options.maxPendingReads());
         parts.keep("handover", peers.priorities().add(group, node, options.electionPriority(), heartbeats));
         // The group may have fallen asleep while its members computed their digests.
         heartbeats.ifPresent(sleeper -> verified.onDivergence(sleeper::disturb));
@@ -197,7 +193,7 @@ final class GroupAssembly<M> {
                 .begin(
                         group,
                         new GroupQueries<>(
-                                validated, reads, support, replica, options.maxCommandBytes(), port.timer()));
+                                validated, reads, queries, support, replica, options.maxCommandBytes(), port.timer()));
         // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
@@ -214,6 +210,18 @@ final class GroupAssembly<M> {
                 timeout -> verifier.verify(timeout, port.executor()),
                 description.requestTimeout,
                 close);
+    }
+
+    private Optional<ConcurrentReads<M>> concurrentReads(RaftOptions options) {
+        if (!machine.allowsConcurrentReads()) {
+            return Optional.empty();
+        }
+        Predicate<Consumer<M>> withStore = read ->
+                replica.store().orElseThrow().test(store -> activities.run(Part.READ, false, () -> read.accept(store)));
+        return Optional.of(parts.keep(
+                "reads",
+                new ConcurrentReads<>(
+                        port.reads(), withStore, port.answers(), port.timer(), options.maxPendingReads())));
     }
 
     /** A follower whose validator hangs must still direct clients to the leader, which validates their commands itself. */

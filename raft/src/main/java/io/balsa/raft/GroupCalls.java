@@ -11,9 +11,11 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.reads.FunctionReads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -81,12 +83,22 @@ final class GroupCalls implements AutoCloseable {
         session.leadershipChanged(service, fencingToken);
     }
 
-    /** Sends a query. The future completes when the query was answered. */
-    CompletableFuture<?> read(ReadConsistency consistency, byte[] query, Duration timeout) {
+    /** The client for {@link FunctionReads}, which knows only this node. */
+    RaftClient readClient() {
+        return reads;
+    }
+
+    /** See {@link RaftGroup#read}. As for {@link #readShared}, the session need not note what it sees. */
+    <M, R> CompletableFuture<R> read(
+            FunctionReads<M> functions,
+            ReadConsistency consistency,
+            Duration timeout,
+            Function<? super M, ? extends R> query) {
+        long timeoutNanos = Durations.toNanos(timeout);
         Optional<String> rejection = divergence.get();
         return rejection.isPresent()
                 ? CompletableFuture.failedFuture(new NotAppliedException(rejection.get()))
-                : session.read(consistency, query, timeout);
+                : functions.read(consistency, session.minIndex(consistency), timeoutNanos, query);
     }
 
     /** See {@link RaftGroup#readShared}. The session need not note what it sees, since this member's state never goes back. */

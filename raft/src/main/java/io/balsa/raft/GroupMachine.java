@@ -29,14 +29,12 @@ import java.util.function.LongSupplier;
 
 /** The application's state as its node sees it: its sessions, and who is told of its progress and its failures. */
 final class GroupMachine implements HostedMachine, Divergence.Source {
-    private static final byte[] EMPTY = new byte[0];
-
     private final String name;
     private final GroupDescription<?> description;
     private final Replica<?> replica;
     private final StateMachine machine;
     private final GroupSessions sessions;
-    private final FunctionReads<?> reads;
+    private final RunningQueries queries;
 
     /** Empty for a state in memory. */
     private final Optional<HostedMachine> disk;
@@ -59,7 +57,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             String name,
             GroupDescription<?> description,
             Replica<?> replica,
-            FunctionReads<?> reads,
+            RunningQueries queries,
             LeaderListeners listeners,
             Activities activities,
             LocalReplica verified) {
@@ -68,7 +66,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
         this.replica = replica;
         this.machine = replica.machine();
         this.sessions = replica.sessions();
-        this.reads = reads;
+        this.queries = queries;
         this.disk = replica.disk();
         this.activities = activities;
         this.listeners = listeners;
@@ -244,12 +242,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public void read(byte[] query, CompletableFuture<byte[]> reply) {
-        if (reads.isFunction(query)) {
-            // The node limits the answers that it builds in one turn by their bytes.
-            reply.complete(reads.run(query) instanceof GroupQueries.Result result ? result.bytes() : EMPTY);
-            return;
-        }
-        runQuery(() -> reads.runReporting(query, () -> machine.read(query, reply)));
+        runQuery(() -> queries.runReporting(query, () -> machine.read(query, reply)));
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryUse;
+import io.balsa.raft.reads.ConcurrentReads;
 import io.balsa.raft.workers.StateThreads;
 import java.util.List;
 import java.util.Optional;

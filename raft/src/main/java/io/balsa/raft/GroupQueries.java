@@ -15,13 +15,13 @@ import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Responses;
+import io.balsa.raft.reads.FunctionReads;
 import io.balsa.raft.sessions.SessionCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -35,6 +35,7 @@ final class GroupQueries<M> implements RaftService {
 
     private final RaftService next;
     private final FunctionReads<M> reads;
+    private final RunningQueries running;
     private final SessionSupport sessions;
     private final Replica<M> replica;
     private final int maxQueryBytes;
@@ -46,12 +47,14 @@ final class GroupQueries<M> implements RaftService {
     GroupQueries(
             RaftService next,
             FunctionReads<M> reads,
+            RunningQueries running,
             SessionSupport sessions,
             Replica<M> replica,
             int maxQueryBytes,
             Timer timer) {
         this.next = next;
         this.reads = reads;
+        this.running = running;
         this.sessions = sessions;
         this.replica = replica;
         this.maxQueryBytes = maxQueryBytes;
@@ -100,14 +103,14 @@ final class GroupQueries<M> implements RaftService {
 
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-        if (!(request instanceof ClientRequest.Read read) || reads.isFunction(read.query())) {
+        if (!(request instanceof ClientRequest.Read read)) {
             return next.submit(request);
         }
         if (Arrays.equals(read.query(), SessionCommand.support())) {
-            ClientRequest barrier = new ClientRequest.Read(
-                    read.consistency(), 0, reads.emptyQuery(), read.timeoutMillis(), ReadBarrier.MARK);
+            ClientRequest.Read barrier =
+                    new ClientRequest.Read(read.consistency(), 0, EMPTY, read.timeoutMillis(), ReadBarrier.MARK);
             // Without a hint, since the leader may be of an earlier version.
-            return next.submit(barrier).thenApply(response -> {
+            return reads.barrier(barrier).thenApply(response -> {
                 if (response instanceof ClientResponse.Answer answer) {
                     return sessions.response(answer.appliedIndex());
                 }
@@ -122,7 +125,7 @@ final class GroupQueries<M> implements RaftService {
         ProgressFuture response = new ProgressFuture();
         Supplier<RunningQuery> start = () -> new RunningQuery(response, timer);
         CompletableFuture<ClientResponse> served = replica.hasOwnQueries()
-                ? reads.reporting(read.query(), start, () -> next.submit(read))
+                ? running.reporting(read.query(), start, () -> next.submit(read))
                 : serve(read, state -> ask(state, read.query(), start));
         CompletableFuture<?> unused =
                 served.whenComplete((result, failure) -> Futures.complete(response, result, failure));
@@ -156,14 +159,10 @@ final class GroupQueries<M> implements RaftService {
         CompletableFuture<ClientResponse> ofNode = new CompletableFuture<>();
         Function<M, Result> indexed = state -> new Result(function.apply(state), replica.visibleIndex());
         CompletableFuture<Result> result = reads.readForConnection(
-                indexed, TimeUnit.MILLISECONDS.toNanos(timeoutMillis), query -> next.submit(new ClientRequest.Read(
-                                read.consistency(), minIndex, query, timeoutMillis, read.trace()))
-                        .thenAccept(response -> {
-                            ofNode.complete(response);
-                            if (!(response instanceof ClientResponse.Answer)) {
-                                throw new NotAppliedException("the node has not served the read");
-                            }
-                        }));
+                new ClientRequest.Read(read.consistency(), minIndex, EMPTY, timeoutMillis, read.trace()),
+                replica.watched(indexed),
+                served -> served.bytes().length,
+                ofNode::complete);
         return result.handle((served, failure) -> {
             ClientResponse response = ofNode.getNow(new ClientResponse.Unavailable("the read failed: " + failure));
             if (!(response instanceof ClientResponse.Answer answer)) {

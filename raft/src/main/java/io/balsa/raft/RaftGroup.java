@@ -5,7 +5,6 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
@@ -29,6 +28,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
+import io.balsa.raft.reads.FunctionReads;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.ImportedState;
 import io.balsa.raft.storage.ImportedStore;
@@ -200,7 +200,8 @@ public final class RaftGroup<M> implements AutoCloseable {
      *
      * <p>The commands and reads of this member wait for the function, so it should be quick. It must not change the
      * state, because the other members would not make the same change. It must return values or copies, not parts of
-     * the state that later commands change. It may run more than once. It runs on a thread of Balsa; with {@link Builder#quickState}, perhaps on the calling one.
+     * the state that later commands change. It runs at most once, on a thread of Balsa; with
+     * {@link Builder#quickState}, perhaps on the calling one.
      *
      * @param consistency {@link ReadConsistency#LINEARIZABLE} sees every command that was answered before this call, to
      *     any client of any member; this needs a leader. {@link ReadConsistency#SESSION} sees every command and read
@@ -211,8 +212,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     public <R> CompletableFuture<R> read(
             ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
         Objects.requireNonNull(query, "query");
-        return reads.read(
-                replica.watched(query), Durations.toNanos(timeout), bytes -> calls.read(consistency, bytes, timeout));
+        return calls.read(reads, consistency, timeout, replica.watched(query));
     }
 
     /** Reads the latest state with the request timeout; see {@link #readShared(ReadConsistency, Duration, Function)}. */

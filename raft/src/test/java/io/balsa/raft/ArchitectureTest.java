@@ -123,6 +123,10 @@ class ArchitectureTest {
     static final ArchRule CATALOG_KNOWS_NO_ADAPTER =
             ours(ROOT + ".catalog", CORE, PORT, NODE, CLIENT, ROOT + ".catalog");
 
+    /** So that the simulator can run it. */
+    @ArchTest
+    static final ArchRule READS_KNOW_NO_NODE = ours(ROOT + ".reads", PORT, HOSTED, CLIENT, HEAP, ROOT + ".reads");
+
     @ArchTest
     static final ArchRule WORKERS_KNOW_NO_NODE =
             ours(ROOT + ".workers", CORE, THREADS, CLIENT, HEAP, ROOT + ".workers");

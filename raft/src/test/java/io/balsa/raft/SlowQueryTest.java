@@ -8,6 +8,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.reads.ConcurrentReads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.health.NextLeader;
+import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -84,7 +85,7 @@ final class Admission {
         if (request instanceof ClientRequest.Propose propose) {
             return admitProposal(propose, LeaderFence.NONE);
         } else if (request instanceof ClientRequest.Read read) {
-            return admitRead(read);
+            return admitRead(read, null);
         } else if (request instanceof ClientRequest.SnapshotPart part) {
             return transfer.map(there -> admitPart(part, there))
                     .orElseGet(() -> CompletableFuture.completedFuture(
@@ -180,7 +181,8 @@ final class Admission {
         return proposals.admit(new Proposal(request, fencingToken, proposals), leader);
     }
 
-    private CompletableFuture<ClientResponse> admitRead(ClientRequest.Read read) {
+    /** @param batch the functions that run in place of the query; null if there are none */
+    CompletableFuture<ClientResponse> admitRead(ClientRequest.Read read, FunctionBatch batch) {
         if (read.query().length > options.maxCommandBytes()) {
             return reads.refused(tooLarge("query", read.query().length));
         }
@@ -194,17 +196,32 @@ final class Admission {
                 read.watcher(),
                 timeoutNanos,
                 reads);
+        if (batch != null) {
+            pending.carry(batch);
+        }
         CompletableFuture<ClientResponse> answer =
                 switch (read.consistency()) {
                     case LINEARIZABLE -> reads.admit(pending, leader);
                     case LEASE -> reads.admit(pending, this::readByLease);
                     case SESSION, LOCAL -> reads.admit(pending, this::readHere);
                 };
+        if (batch != null && !answer.isDone()) {
+            batch.open(minIndex -> pending.tryJoin(indexToJoin(pending, minIndex)));
+        }
         if (read.isWatched()) {
             // After the admission, since the client may have left already.
             read.watcher().whenEnded(() -> applier.forget(pending));
         }
         return answer;
+    }
+
+    /** A batch that has taken its index from the lease asks nobody else, so a later read must check the lease too. */
+    private long indexToJoin(ReadRequest batch, long minIndex) {
+        if (!batch.isByLease() || batch.atIndex() == 0) {
+            return minIndex;
+        }
+        long index = lease.readIndex();
+        return index == ReadLease.NONE ? Long.MAX_VALUE : index;
     }
 
     /** Before the first part, a strong read finds out which entries were committed up to now, and waits until they are applied here. */

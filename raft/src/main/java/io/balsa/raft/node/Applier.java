@@ -461,8 +461,8 @@ final class Applier implements Task {
                 proposals.leadershipEndedBefore(ended.beforeTerm());
             } else if (next instanceof Serve serve) {
                 serving.decrementAndGet();
+                work += Request.countAll(serve.reads()) - 1;
                 reads.serveOrWait(serve.atIndex(), serve.reads());
-                work += serve.reads().size() - 1;
             } else if (next instanceof Forget forget) {
                 reads.forget(forget.read());
             }

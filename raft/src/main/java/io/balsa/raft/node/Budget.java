@@ -50,8 +50,8 @@ final class Budget {
     }
 
     /** The answer to a request for which there was no room a moment ago; it says which limit was met. */
-    ClientResponse refusal() {
-        return count() >= maxCount ? tooMany : tooLarge;
+    ClientResponse refusal(int requests) {
+        return count() + requests > maxCount ? tooMany : tooLarge;
     }
 
     void giveBack(long size) {

@@ -7,6 +7,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.heap.HaltReason;
+import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.members.MemberPolicy;
@@ -161,21 +162,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         if (request instanceof ClientRequest.Status && !life.hasStopped()) {
             return CompletableFuture.completedFuture(new ClientResponse.Status(status()));
         }
-        if (!life.isRunning()) {
-            return CompletableFuture.completedFuture(new ClientResponse.Unavailable(life.whyNotRunning()));
-        }
-        if (membership.isBarred()) {
-            Optional<Exclusion> why = membership.exclusion();
-            if (why.isPresent()) {
-                return CompletableFuture.completedFuture(
-                        new ClientResponse.Unavailable(why.get().detail()));
-            }
-        }
-        if (HealthReport.isRequest(request)) {
-            return CompletableFuture.completedFuture(
-                    new ClientResponse.Answer(0, health.report().encode()));
-        }
-        Optional<ClientResponse> direct = machinery.health.respond(request, machinery::leaderHint);
+        Optional<ClientResponse> direct = respondAtOnce(request);
         if (direct.isPresent()) {
             return CompletableFuture.completedFuture(direct.get());
         }
@@ -185,6 +172,30 @@ public final class RaftNode implements RaftService, AutoCloseable {
         return request instanceof ClientRequest.ChangeMembership || request instanceof ClientRequest.TransferLeadership
                 ? administer(request)
                 : machinery.admission.admit(request);
+    }
+
+    /** Takes a read whose functions run in place of its query. Internal; applications call {@code RaftGroup.read}. */
+    public CompletableFuture<ClientResponse> submitBatch(ClientRequest.Read request, FunctionBatch batch) {
+        Optional<ClientResponse> direct = respondAtOnce(request);
+        return direct.isPresent()
+                ? CompletableFuture.completedFuture(direct.get())
+                : machinery.admission.admitRead(request, batch);
+    }
+
+    /** The response to a request that needs none of the node's tasks, or must not wait for them. */
+    private Optional<ClientResponse> respondAtOnce(ClientRequest request) {
+        if (!life.isRunning()) {
+            return Optional.of(new ClientResponse.Unavailable(life.whyNotRunning()));
+        }
+        if (membership.isBarred()) {
+            Optional<Exclusion> why = membership.exclusion();
+            if (why.isPresent()) {
+                return Optional.of(new ClientResponse.Unavailable(why.get().detail()));
+            }
+        }
+        return HealthReport.isRequest(request)
+                ? Optional.of(new ClientResponse.Answer(0, health.report().encode()))
+                : machinery.health.respond(request, machinery::leaderHint);
     }
 
     @Override

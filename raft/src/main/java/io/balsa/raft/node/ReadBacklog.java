@@ -3,7 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -19,7 +19,7 @@ final class ReadBacklog {
     /** A read with a very short timeout still expects the present answer, so it is executed until it is this late. */
     private static final long MAX_OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Queue<ReadRequest> reads = new ArrayDeque<>();
+    private final Deque<ReadRequest> reads = new ArrayDeque<>();
     private long answerBytes;
     private long spentNanos;
 
@@ -33,12 +33,16 @@ final class ReadBacklog {
         answerBytes += answer == null ? 0 : answer.length;
     }
 
+    void countBytes(int bytes) {
+        answerBytes += bytes;
+    }
+
     /** @param nanos how long a query has run */
     void countTime(long nanos) {
         spentNanos += nanos;
     }
 
-    private boolean isTurnOver() {
+    boolean isTurnOver() {
         return answerBytes >= MAX_ANSWER_BYTES_PER_TURN || spentNanos >= MAX_NANOS_PER_TURN;
     }
 
@@ -49,6 +53,11 @@ final class ReadBacklog {
     /** Keeps the read if it may not be executed now. */
     boolean defers(ReadRequest read) {
         return isDeferring() && reads.add(read);
+    }
+
+    /** Keeps a batch whose turn is over before its last function. It goes on before all other reads. */
+    void resumeLater(ReadRequest read) {
+        reads.addFirst(read);
     }
 
     int size() {

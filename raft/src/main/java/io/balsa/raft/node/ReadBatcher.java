@@ -48,8 +48,9 @@ final class ReadBatcher {
     }
 
     void add(ReadRequest read) {
+        read.seal();
         (read.isByLease() ? waitingByLease : waiting).add(read);
-        unconfirmed++;
+        unconfirmed += read.count();
     }
 
     /**
@@ -83,7 +84,7 @@ final class ReadBatcher {
     void confirmed(Ready.ConfirmedRead read) {
         List<ReadRequest> together = handedOver.remove(read.requestId());
         if (together != null) {
-            unconfirmed -= together.size();
+            unconfirmed -= Request.countAll(together);
             applier.serve(read.index(), together);
         }
     }
@@ -92,7 +93,7 @@ final class ReadBatcher {
     void refused(long requestId, Supplier<ClientResponse> response) {
         List<ReadRequest> together = handedOver.remove(requestId);
         if (together != null) {
-            unconfirmed -= together.size();
+            unconfirmed -= Request.countAll(together);
             ClientResponse same = response.get();
             together.forEach(read -> read.answer(same));
         }
@@ -122,7 +123,7 @@ final class ReadBatcher {
         if (read.remainingNanos(nowNanos) > 0) {
             return false;
         }
-        unconfirmed--;
+        unconfirmed -= read.count();
         read.answer(new ClientResponse.ReadTimedOut());
         return true;
     }

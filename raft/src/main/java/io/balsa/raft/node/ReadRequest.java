@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Watcher;
@@ -27,6 +28,12 @@ final class ReadRequest extends Request {
     private boolean isRunning;
 
     private CompletableFuture<byte[]> parked;
+
+    /** The functions that run in place of the query; null if there are none. Set before the request is admitted. */
+    private FunctionBatch batch;
+
+    /** The reads that it stands for. Only those that join the batch raise it, one at a time and before the seal. */
+    private int count = 1;
 
     /**
      * @param atIndex the index that must be applied first
@@ -79,6 +86,57 @@ final class ReadRequest extends Request {
             } finally {
                 isRunning = false;
             }
+        }
+    }
+
+    /** Lets the request stand for a batch. */
+    void carry(FunctionBatch functions) {
+        batch = functions;
+        count = functions.size();
+    }
+
+    /**
+     * Counts a read that joins the batch, unless there are too many, or it needs a later index than this request.
+     *
+     * @param index what the read must see, as far as it knows without the leader
+     */
+    boolean tryJoin(long index) {
+        if (index > atIndex || !table().tryAdmitPart()) {
+            return false;
+        }
+        count++;
+        return true;
+    }
+
+    @Override
+    int count() {
+        return count;
+    }
+
+    @Override
+    void seal() {
+        if (batch != null) {
+            batch.seal();
+        }
+    }
+
+    boolean isBatch() {
+        return batch != null;
+    }
+
+    /** Whether a sealed batch has a function that should still run. */
+    boolean hasFunction() {
+        return batch.remaining() > 0 && !isAnswered();
+    }
+
+    /** See {@link FunctionBatch#runNext}. */
+    int runFunction() {
+        // Only then would it be too late to end the request, since no other function waits behind this one.
+        isRunning = batch.remaining() == 1;
+        try {
+            return batch.runNext();
+        } finally {
+            isRunning = false;
         }
     }
 

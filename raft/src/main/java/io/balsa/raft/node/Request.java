@@ -52,6 +52,18 @@ abstract class Request extends CompletableFuture<ClientResponse> {
         return 1;
     }
 
+    /** How many requests they count as together. */
+    static int countAll(List<? extends Request> requests) {
+        int count = 0;
+        for (int i = 0; i < requests.size(); i++) {
+            count += requests.get(i).count();
+        }
+        return count;
+    }
+
+    /** Makes its {@link #count} final. */
+    void seal() {}
+
     RequestTable table() {
         return table;
     }
@@ -107,7 +119,11 @@ abstract class Request extends CompletableFuture<ClientResponse> {
         }
         unanswered.get(0).table.removeAll(unanswered);
         for (int i = 0; i < unanswered.size(); i++) {
-            unanswered.get(i).table.failures().count(theirs.get(i));
+            unanswered
+                    .get(i)
+                    .table
+                    .failures()
+                    .count(theirs.get(i), unanswered.get(i).count());
             unanswered.get(i).complete(theirs.get(i));
         }
     }
@@ -131,7 +147,7 @@ abstract class Request extends CompletableFuture<ClientResponse> {
 
     /** Passes the answer to the client. Called once. */
     void respond(ClientResponse response) {
-        table.failures().count(response);
+        table.failures().count(response, count());
         complete(response);
     }
 }

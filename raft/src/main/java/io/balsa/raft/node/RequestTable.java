@@ -49,10 +49,11 @@ final class RequestTable {
         if (tryAdmit(request, next)) {
             return request;
         }
-        return refused(
-                closedReason != null
-                        ? new ClientResponse.Unavailable(closedReason)
-                        : budgetOf(request).refusal());
+        ClientResponse rejection = closedReason != null
+                ? new ClientResponse.Unavailable(closedReason)
+                : budgetOf(request).refusal(request.count());
+        failures.count(rejection, request.count());
+        return CompletableFuture.completedFuture(rejection);
     }
 
     /** Like {@link #admit}, but returns false instead of a rejection. */
@@ -68,6 +69,15 @@ final class RequestTable {
         if (reason != null) {
             request.abandon(reason);
         }
+        return true;
+    }
+
+    /** Counts one more request as a part of one that is here, unless there are too many. */
+    boolean tryAdmitPart() {
+        if (!budget.tryTake(1, 0)) {
+            return false;
+        }
+        lastArrival.incrementAndGet();
         return true;
     }
 
@@ -89,6 +99,7 @@ final class RequestTable {
 
     /** Called by an answered request. */
     void remove(Request request) {
+        request.seal();
         if (stripeOf(request).remove(request)) {
             budgetOf(request).giveBack(request.count(), request.bytes());
         }
@@ -100,13 +111,14 @@ final class RequestTable {
         long bytes = 0;
         for (int i = 0; i < requests.size(); i++) {
             Request request = requests.get(i);
+            request.seal();
             if (!stripeOf(request).remove(request)) {
                 continue;
             }
             if (request.isUpkeep()) {
                 upkeepBudget.giveBack(request.bytes());
             } else {
-                count++;
+                count += request.count();
                 bytes += request.bytes();
             }
         }

@@ -25,6 +25,8 @@ final class StateReads {
 
     private static final byte[] EMPTY = new byte[0];
 
+    private static final CompletableFuture<byte[]> NO_REPLY = CompletableFuture.completedFuture(EMPTY);
+
     private final StateMachine stateMachine;
     /** Only an application's queries are timed, since Balsa's own take time in proportion to their answers. */
     private final boolean isTimed;
@@ -137,6 +139,9 @@ final class StateReads {
 
     /** @return false if it is parked */
     private boolean lookUp(ReadRequest read) {
+        if (read.isBatch()) {
+            return runFunctions(read);
+        }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         long beganNanos = isTimed ? clock.nanoTime() : 0;
         Activities.Call call = isTimed ? activities.begin(Part.READ, true) : null;
@@ -165,6 +170,29 @@ final class StateReads {
         byDeadline.add(read);
         CompletableFuture<?> unused = reply.whenComplete((answer, failure) -> replied.add(read));
         return false;
+    }
+
+    /** Runs the functions of a batch, and returns false if some must wait for the next turn. */
+    private boolean runFunctions(ReadRequest read) {
+        read.seal();
+        Activities.Call call = activities.begin(Part.READ, true);
+        try {
+            long nanos = clock.nanoTime();
+            while (read.hasFunction()) {
+                backlog.countBytes(read.runFunction());
+                long beganNanos = nanos;
+                nanos = clock.nanoTime();
+                backlog.countTime(nanos - beganNanos);
+                if (backlog.isTurnOver() && read.hasFunction()) {
+                    backlog.resumeLater(read);
+                    return false;
+                }
+            }
+        } finally {
+            call.end();
+        }
+        read.park(NO_REPLY);
+        return true;
     }
 
     private void tellLater(ReadRequest read, byte[] answer) {

@@ -9,6 +9,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.StateMachine;
@@ -88,6 +89,65 @@ class ApplierTest {
         applier.signalIfAwaited(3, 2);
         applier.doWork();
         assertThat(driverSignals).as("a large entry").isEqualTo(3);
+    }
+
+    /** Admits a batch of functions that each take 6 ms, and note the index that they see. */
+    private ReadRequest slowBatch(int functions, List<Long> seen) {
+        ReadRequest read = read("", 0);
+        read.carry(new FunctionBatch() {
+            @Override
+            public int size() {
+                return functions;
+            }
+
+            @Override
+            public int remaining() {
+                return functions - seen.size();
+            }
+
+            @Override
+            public int runNext() {
+                nowNanos += TimeUnit.MILLISECONDS.toNanos(6);
+                seen.add(applier.lastApplied());
+                return 0;
+            }
+        });
+        assertThat(table.tryAdmit(read, applier::serve)).isTrue();
+        return read;
+    }
+
+    @Test
+    void aSlowBatchLetsCommandsPassAndKeepsItsPlaceAmongReads() {
+        List<Long> seen = new ArrayList<>();
+        ReadRequest batch = slowBatch(5, seen);
+        ReadRequest later = read("list", 0);
+        applier.serve(later);
+        applier.doWork();
+        applier.committed(List.of(add(1, "a")));
+        applier.doWork();
+        assertThat(seen).containsExactly(0L, 0L, 1L, 1L);
+        assertThat(List.of(batch, later)).noneMatch(CompletableFuture::isDone);
+
+        applier.doWork();
+        assertThat(seen).hasSize(5);
+        assertThat(List.of(batch, later)).allMatch(CompletableFuture::isDone);
+        assertThat(table.count()).isZero();
+    }
+
+    @Test
+    void anAbandonedBatchRunsNoMoreFunctionsAndCountsAsEachOfItsReads() {
+        List<Long> seen = new ArrayList<>();
+        ReadRequest batch = slowBatch(5, seen);
+        assertThat(batch.tryJoin(1)).as("a read that needs a later index").isFalse();
+        assertThat(batch.tryJoin(0)).isTrue();
+        assertThat(table.count()).isEqualTo(6);
+        applier.doWork();
+
+        table.close("closed");
+        applier.doWork();
+        assertThat(seen).hasSize(2);
+        assertThat(table.count()).isZero();
+        assertThat(table.failures().of("unavailable")).isEqualTo(6);
     }
 
     @Test

@@ -23,6 +23,7 @@ class JarsIT {
             "io.balsa.raft.backup",
             "io.balsa.raft.catalog",
             "io.balsa.raft.hosted",
+            "io.balsa.raft.reads",
             "io.balsa.raft.workers",
             "io.balsa.statemachine.client",
             "io.balsa.statemachine.client.features",

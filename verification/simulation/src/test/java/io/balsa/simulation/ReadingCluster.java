@@ -6,10 +6,13 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Simulated voters and a learner that replicate a counter, for callers that run on the members themselves. */
 final class ReadingCluster {
@@ -18,6 +21,7 @@ final class ReadingCluster {
 
     final World world;
     final Cluster cluster;
+    private final long seed;
 
     ReadingCluster(long seed, int voters, long delayNanos, long syncNanos, int replayPerMille) {
         this(seed, voters, delayNanos, syncNanos, replayPerMille, 0);
@@ -25,10 +29,22 @@ final class ReadingCluster {
 
     /** @param drift see {@link FaultPlan#drift} */
     ReadingCluster(long seed, int voters, long delayNanos, long syncNanos, int replayPerMille, double drift) {
+        this(seed, voters, delayNanos, syncNanos, replayPerMille, drift, CounterMachine::new);
+    }
+
+    ReadingCluster(
+            long seed,
+            int voters,
+            long delayNanos,
+            long syncNanos,
+            int replayPerMille,
+            double drift,
+            Supplier<CounterMachine> counters) {
+        this.seed = seed;
         world = new World(seed, new Trace(0, Optional.empty()));
         cluster = new Cluster(
                 world,
-                SimulationOptions.builder().stateMachine(CounterMachine::new).build(),
+                SimulationOptions.builder().stateMachine(counters).build(),
                 new FaultPlan(
                         voters,
                         1,
@@ -64,6 +80,30 @@ final class ReadingCluster {
                 new ClientRequest.ChangeMembership(
                         new MembershipChange.AddLearner(learner().id(), "")));
         pass(2_000);
+    }
+
+    /** Starts the cluster, and plays a scenario that returns its number of operations. */
+    SimulationResult run(LongSupplier scenario) {
+        long operations = 0;
+        try {
+            start();
+            operations = scenario.getAsLong();
+        } catch (InvariantBroken broken) {
+            // The world has the violation.
+        }
+        Ledger ledger = cluster.ledger();
+        return new SimulationResult(
+                seed,
+                world.violation(),
+                world.trace().hash(),
+                world.nowNanos(),
+                world.executed(),
+                ledger.committedEntries(),
+                ledger.terms(),
+                operations,
+                Map.of(),
+                Map.of(),
+                List.of());
     }
 
     SimulatedNode leader() {

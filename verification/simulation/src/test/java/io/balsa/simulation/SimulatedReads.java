@@ -11,7 +11,6 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -67,27 +66,7 @@ public final class SimulatedReads {
         Upset upset = Upset.values()[Math.floorMod(seed, Upset.values().length)];
         ReadingCluster group = new ReadingCluster(
                 seed, 3 + Math.floorMod(seed, 3), 4 * MILLI, 8 * MILLI, upset == Upset.RESTART ? 500 : 20);
-        long served = 0;
-        try {
-            group.start();
-            served = new SimulatedReads(group).play(upset);
-        } catch (InvariantBroken broken) {
-            // The world has the violation.
-        }
-        World world = group.world;
-        Ledger ledger = group.cluster.ledger();
-        return new SimulationResult(
-                seed,
-                world.violation(),
-                world.trace().hash(),
-                world.nowNanos(),
-                world.executed(),
-                ledger.committedEntries(),
-                ledger.terms(),
-                served,
-                Map.of(),
-                Map.of(),
-                List.of());
+        return group.run(() -> new SimulatedReads(group).play(upset));
     }
 
     private long play(Upset upset) {

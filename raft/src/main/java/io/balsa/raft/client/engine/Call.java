@@ -184,6 +184,11 @@ public abstract class Call<T> extends ChargedCall {
         return () -> attempt(address);
     }
 
+    /** Sends an attempt that is neither forwarded nor part of a run. */
+    CompletableFuture<ClientResponse> submitTo(RaftService service, ClientRequest request) {
+        return service.submit(request);
+    }
+
     /** Called with the future of each attempt that is not part of a run. */
     void sent(CompletableFuture<ClientResponse> response) {}
 
@@ -371,7 +376,7 @@ public abstract class Call<T> extends ChargedCall {
         }
 
         CompletableFuture<ClientResponse> response =
-                isForwarded ? route.forward(address, service, request) : service.submit(request);
+                isForwarded ? route.forward(address, service, request) : submitTo(service, request);
         if (hasEffect()) {
             takeBack = () -> service.takeBack(response);
         }

@@ -290,6 +290,11 @@ public final class Dispatcher {
         full.send();
     }
 
+    /** The limit of the calls of a kind. It may be used from any thread. */
+    CallRoom room(CallRoom.Kind kind) {
+        return rooms.get(kind);
+    }
+
     /** The limit of the requests that ended calls of a kind have left at servers. */
     CallRoom leftRequests(CallRoom.Kind kind) {
         return leftRequests.get(kind);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Reads a value for which the state machine waits for no change. While a server reports that it is executing the query, the call is not retried:
  * another server would take as long, and hold up its commands too.
  */
-public final class ReadCall extends Call<ClientResponse.Answer> {
+public class ReadCall extends Call<ClientResponse.Answer> {
     private final ReadConsistency consistency;
     private final long minIndex;
     private final byte[] query;
@@ -29,7 +29,18 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
 
     public ReadCall(
             Dispatcher dispatcher, ReadConsistency consistency, long minIndex, byte[] query, long timeoutNanos) {
-        super(dispatcher, CallRoom.Kind.READ, "the read", query.length, timeoutNanos);
+        this(dispatcher, consistency, minIndex, query, dispatcher.nanoTime(), timeoutNanos);
+    }
+
+    /** @param startNanos the start of its timeout */
+    ReadCall(
+            Dispatcher dispatcher,
+            ReadConsistency consistency,
+            long minIndex,
+            byte[] query,
+            long startNanos,
+            long timeoutNanos) {
+        super(dispatcher, CallRoom.Kind.READ, "the read", query.length, startNanos, timeoutNanos);
         this.consistency = consistency;
         this.minIndex = minIndex;
         this.query = query;

@@ -10,6 +10,7 @@ import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedLeaderCommands;
 import io.balsa.simulation.SimulatedPartitions;
+import io.balsa.simulation.SimulatedReadBatches;
 import io.balsa.simulation.SimulatedReads;
 import io.balsa.simulation.SimulatedRestores;
 import io.balsa.simulation.SimulatedRollouts;
@@ -43,6 +44,7 @@ final class BugSearch {
             case CLUSTER -> Simulator.run(seed, options);
             case DEADLINES -> SimulatedDeadlines.run(seed);
             case READS -> SimulatedReads.run(seed);
+            case READ_BATCHES -> new SimulatedReadBatches(seed).run();
             case FAILOVERS -> SimulatedFailovers.run(seed);
             case RESTORES -> SimulatedRestores.run(seed);
             case STORES -> SimulatedStores.run(seed, faults);

@@ -37,6 +37,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         CLUSTER,
         DEADLINES,
         READS,
+        READ_BATCHES,
         FAILOVERS,
         STORES,
         LEADER_COMMANDS,
@@ -58,6 +59,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("read index ")) {
             return Scenario.READS;
+        }
+        if (name.startsWith("read batch ")) {
+            return Scenario.READ_BATCHES;
         }
         if (name.startsWith("closed connection ")) {
             return Scenario.FAILOVERS;

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.reads;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
@@ -14,16 +14,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Runs the functions that read a concurrent store beside the thread that applies commands, a few at a time, on the threads of the host. Thread-safe. */
-final class ConcurrentReads<M> implements AutoCloseable {
+public final class ConcurrentReads<M> implements AutoCloseable {
     /** Reads wait for the disk, so a few threads help even on one CPU. */
-    static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+    public static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private record Waiting<M>(FunctionRead<M, ?> read, Executor completion) {}
+    /** A read with a very short timeout still expects the current state. */
+    private static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Waiting<M>(FunctionRead<M, ?> read, long deadlineNanos, Executor completion) {}
 
     private final Predicate<Consumer<M>> store;
     private final Executor answers;
+    private final Timer timer;
     private final int maxWaiting;
     private final Executor threads;
     private final ClassLoader classes = Thread.currentThread().getContextClassLoader();
@@ -43,50 +47,60 @@ final class ConcurrentReads<M> implements AutoCloseable {
      * @param store runs an action on the store, unless it is closed
      * @param answers completes the futures
      */
-    ConcurrentReads(Executor threads, Predicate<Consumer<M>> store, Executor answers, int maxWaiting) {
+    public ConcurrentReads(
+            Executor threads, Predicate<Consumer<M>> store, Executor answers, Timer timer, int maxWaiting) {
+        this.timer = timer;
         this.store = store;
         this.answers = answers;
         this.maxWaiting = maxWaiting;
         this.threads = threads;
     }
 
-    /** Runs a function whose consistency the node has confirmed. A later state is as good, since the store holds only committed commands. */
-    void run(FunctionRead<M, ?> read) {
-        submit(read, answers);
-    }
-
-    /** Like {@link #run}, and fails the read at its timeout, even if the store hangs. */
-    void runUntilTimeout(FunctionRead<M, ?> read, Timer timer) {
+    /**
+     * Runs a function whose consistency the node has confirmed. A later state is as good, since the store holds only
+     * committed commands. The read fails at its timeout, even if the store hangs.
+     *
+     * @param spentNanos the part of the timeout that has passed
+     */
+    void runUntilTimeout(FunctionRead<M, ?> read, long timeoutNanos, long spentNanos) {
+        long remainingNanos = remainingNanos(timeoutNanos, spentNanos);
         Runnable cancel = timer.schedule(
-                read.remainingNanos(),
+                remainingNanos,
                 () -> complete(
                         read,
                         new NotAppliedException(
                                 "the read was not served: it timed out in the store, or behind other reads"),
                         answers));
         CompletableFuture<?> unused = read.result().whenComplete((value, failure) -> cancel.run());
-        run(read);
+        submit(read, remainingNanos, answers);
     }
 
-    /** Like {@link #run}, and completes the read on the thread that has run it. While all threads hang it fails at once, since its client can ask another member. */
-    void runForConnection(FunctionRead<M, ?> read) {
+    /**
+     * Like {@link #runUntilTimeout}, but completes the read on the thread that has run it, and sets no alarm. While all
+     * threads hang it fails at once, since its client can ask another member.
+     */
+    void runForConnection(FunctionRead<M, ?> read, long timeoutNanos, long spentNanos) {
         if (System.nanoTime() - takenNanos >= HUNG_NANOS && pending.get() >= THREADS) {
             read.complete(
                     new NotAppliedException("the read was not served: all threads hang in other reads of the store"));
         } else {
-            submit(read, Runnable::run);
+            submit(read, remainingNanos(timeoutNanos, spentNanos), Runnable::run);
         }
     }
 
-    private void submit(FunctionRead<M, ?> read, Executor completion) {
+    private static long remainingNanos(long timeoutNanos, long spentNanos) {
+        return Math.max(timeoutNanos, MIN_TIMEOUT_NANOS) - Math.max(0, spentNanos);
+    }
+
+    private void submit(FunctionRead<M, ?> read, long remainingNanos, Executor completion) {
         if (pending.get() - THREADS >= maxWaiting) {
-            read.complete(new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"));
+            complete(read, new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"), completion);
             return;
         }
         if (pending.get() == 0) {
             takenNanos = System.nanoTime();
         }
-        waiting.add(new Waiting<>(read, completion));
+        waiting.add(new Waiting<>(read, System.nanoTime() + remainingNanos, completion));
         if (pending.incrementAndGet() <= THREADS) {
             dispatch();
         }
@@ -111,7 +125,7 @@ final class ConcurrentReads<M> implements AutoCloseable {
         }
         try {
             Thread.currentThread().setContextClassLoader(classes);
-            complete(next.read(), runNow(next.read()), next.completion());
+            complete(next.read(), runNow(next), next.completion());
         } catch (OutOfMemoryError failure) {
             complete(next.read(), failure, next.completion());
         } finally {
@@ -129,12 +143,12 @@ final class ConcurrentReads<M> implements AutoCloseable {
     }
 
     /** Returns why the read was not served, or null. */
-    private NotAppliedException runNow(FunctionRead<M, ?> read) {
+    private NotAppliedException runNow(Waiting<M> next) {
         takenNanos = System.nanoTime();
-        if (read.isOverdue()) {
+        if (takenNanos - next.deadlineNanos() > 0) {
             return new NotAppliedException("the read was not served: it timed out behind other reads of the store");
         }
-        return !isClosed && store.test(read::run) ? null : closed();
+        return !isClosed && store.test(next.read()::run) ? null : closed();
     }
 
     private static NotAppliedException closed() {

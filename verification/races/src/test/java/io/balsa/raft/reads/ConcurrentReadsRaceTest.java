@@ -1,7 +1,8 @@
-package io.balsa.raft;
+package io.balsa.raft.reads;
 
 import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
+import io.balsa.races.Timers;
 import io.balsa.raft.client.NotAppliedException;
 
 /** A read is handed to a pool whose threads hang, while its group closes. */
@@ -15,9 +16,10 @@ class ConcurrentReadsRaceTest extends RaceTest {
                     return true;
                 },
                 Runnable::run,
+                new Timers(task -> {}),
                 1);
-        FunctionRead<String, String> read = new FunctionRead<>(state -> state, Long.MAX_VALUE);
-        threads.execute(() -> reads.run(read));
+        FunctionRead<String, String> read = new FunctionRead<>(state -> state);
+        threads.execute(() -> reads.runForConnection(read, Long.MAX_VALUE / 4, 0));
         threads.execute(reads::close);
         threads.join();
 

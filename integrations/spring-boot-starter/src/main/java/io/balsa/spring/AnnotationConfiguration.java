@@ -13,7 +13,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -21,12 +20,6 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 /** Gives {@link BalsaLock} and {@link LeaderOnly} their effect. */
 @Configuration(proxyBeanMethods = false)
 class AnnotationConfiguration {
-    /** The lock is acquired on the thread that runs the method ({@code @Async}), and before a transaction begins. */
-    private static final int LOCK_ORDER = Ordered.LOWEST_PRECEDENCE - 20;
-
-    /** The leadership is checked first, so an instance that does not lead acquires no lock. */
-    private static final int LEADER_ORDER = Ordered.LOWEST_PRECEDENCE - 10;
-
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static GuardPostProcessor<LockGuard> balsaLockPostProcessor(
@@ -34,15 +27,7 @@ class AnnotationConfiguration {
             ObjectProvider<DistributedLock> locks,
             ObjectProvider<LockedCalls> calls,
             Environment environment) {
-        AdviceProperties properties = AdviceProperties.of(environment, beans.getBeanClassLoader());
-        GuardedMethods<LockGuard> methods = new LockGuardedMethods(beans);
-        return new GuardPostProcessor<>(
-                "@BalsaLock",
-                methods,
-                new LockInterceptor(methods, locks::getObject, calls::getObject, properties),
-                guard -> {},
-                properties,
-                LOCK_ORDER);
+        return GuardPostProcessor.forLocks(beans, locks, calls, environment);
     }
 
     @Bean
@@ -54,14 +39,7 @@ class AnnotationConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static GuardPostProcessor<LeaderGuard> balsaLeaderPostProcessor(
             ConfigurableBeanFactory beans, ObjectProvider<Elections> elections, Environment environment) {
-        GuardedMethods<LeaderGuard> methods = new LeaderGuardedMethods(beans);
-        return new GuardPostProcessor<>(
-                "@LeaderOnly",
-                methods,
-                new LeaderInterceptor(methods, name -> elections.getObject().join(name)),
-                guard -> elections.getObject().join(guard.election()),
-                AdviceProperties.of(environment, beans.getBeanClassLoader()),
-                LEADER_ORDER);
+        return GuardPostProcessor.forLeaders(beans, elections, environment);
     }
 
     @Configuration(proxyBeanMethods = false)

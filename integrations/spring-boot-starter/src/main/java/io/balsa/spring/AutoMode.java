@@ -16,7 +16,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * The rules of {@code balsa.mode=auto}. The shared configuration lists peer addresses, where a client would bypass authentication. So nodes and
  * clients derive the client ports from it by the same rule.
  */
-final class AutoMode {
+public final class AutoMode {
     /** As in a server's usual ports, 7101 and 7201. */
     private static final int CLIENT_PORT_OFFSET = 100;
 
@@ -25,7 +25,7 @@ final class AutoMode {
     private AutoMode() {}
 
     /** The listed nodes, and this instance if it has left the list but still votes. As a client, it would be missing from the quorum. */
-    static Map<String, String> withLeavingVoter(Map<String, String> listed, String nodeId, Path dataDirectory) {
+    public static Map<String, String> withLeavingVoter(Map<String, String> listed, String nodeId, Path dataDirectory) {
         Map<String, String> nodes = new LinkedHashMap<>(listed);
         if (nodeId != null && dataDirectory != null && !nodes.containsKey(nodeId)) {
             OwnListEntry.read(dataDirectory, nodeId)
@@ -36,7 +36,7 @@ final class AutoMode {
     }
 
     /** The mode in which an instance runs; never {@code AUTO}. */
-    static BalsaProperties.Mode resolve(BalsaProperties.Mode mode, String nodeId, Map<String, String> nodes) {
+    public static BalsaProperties.Mode resolve(BalsaProperties.Mode mode, String nodeId, Map<String, String> nodes) {
         if (mode != BalsaProperties.Mode.AUTO) {
             return mode;
         }
@@ -51,7 +51,7 @@ final class AutoMode {
      * @param clientPort of all nodes; 0 if it is not set
      * @throws StartFailure if an address is malformed
      */
-    static Map<String, HostAndPort> clientAddresses(Map<String, String> nodes, int clientPort) {
+    public static Map<String, HostAndPort> clientAddresses(Map<String, String> nodes, int clientPort) {
         Map<String, HostAndPort> addresses = new LinkedHashMap<>();
         nodes.forEach((name, address) -> {
             HostAndPort peer = parse(name, address);
@@ -78,7 +78,7 @@ final class AutoMode {
     }
 
     /** Matches if the instance runs a node. AOT processing must match too, since one build serves nodes and clients. */
-    static final class IsNode implements Condition {
+    public static final class IsNode implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             if (Launch.isAotProcessing()) {

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The keys of one call with {@link BalsaLock}: those that it reenters, and those that it must acquire. Immutable. */
-final class CallKeys {
+public final class CallKeys {
     private final List<String> missing = new ArrayList<>();
     private final Map<String, Permit> reentered = new HashMap<>();
 
     /** @param callers finds the lock of a key among those of the callers. It is kept until {@link #leave} */
-    CallKeys(Collection<String> keys, Function<String, Optional<Held>> callers) {
+    public CallKeys(Collection<String> keys, Function<String, Optional<Held>> callers) {
         for (String key : keys) {
             callers.apply(key)
                     .flatMap(Held::permit)
@@ -26,12 +26,12 @@ final class CallKeys {
         }
     }
 
-    List<String> missing() {
+    public List<String> missing() {
         return missing;
     }
 
     /** The permit of a call whose only key is also the only one of a caller, so that it needs no lock object of its own. */
-    Optional<Permit> sameAsCaller() {
+    public Optional<Permit> sameAsCaller() {
         return missing.isEmpty() && reentered.size() == 1
                 ? reentered.values().stream()
                         .filter(permit -> permit.held().leases().size() == 1)
@@ -49,7 +49,7 @@ final class CallKeys {
     }
 
     /** Releases this call's share of the locks of its callers. Further calls do nothing. */
-    CompletableFuture<Void> leave() {
+    public CompletableFuture<Void> leave() {
         return CompletableFuture.allOf(
                 reentered.values().stream().map(Permit::release).toArray(CompletableFuture[]::new));
     }

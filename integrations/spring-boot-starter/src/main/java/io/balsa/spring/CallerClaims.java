@@ -65,7 +65,7 @@ final class CallerClaims {
             isOutermostBound = PersistenceContexts.boundSessions().contains(current);
             entryPoint = isRequest ? "" : findEntryPoint();
         }
-        return new Task(outermost, CurrentLock.outermostCall(), entryPoint);
+        return new Task(outermost, HeldByThread.outermostCall(), entryPoint);
     }
 
     private static String findEntryPoint() {

@@ -10,7 +10,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * The transaction of a method that runs under a lock, or of its caller. The lock is kept until the transaction ends, because the next holder
  * can't see the writes of the method before.
  */
-final class CallersTransaction implements TransactionSynchronization {
+public final class CallersTransaction implements TransactionSynchronization {
     private final Held held;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
@@ -22,7 +22,7 @@ final class CallersTransaction implements TransactionSynchronization {
     }
 
     /** Whether the calling thread has a transaction. */
-    static boolean isActive() {
+    public static boolean isActive() {
         return TransactionSynchronizationManager.isActualTransactionActive()
                 && TransactionSynchronizationManager.isSynchronizationActive();
     }
@@ -55,8 +55,8 @@ final class CallersTransaction implements TransactionSynchronization {
     }
 
     /** The innermost lock of the calling thread, or else one that its transaction keeps, or null. */
-    static Held anyLock() {
-        Held innermost = CurrentLock.innermostLock();
+    public static Held anyLock() {
+        Held innermost = HeldByThread.innermostLock();
         if (innermost != null) {
             return innermost;
         }

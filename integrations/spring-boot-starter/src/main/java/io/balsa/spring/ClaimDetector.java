@@ -49,7 +49,7 @@ final class ClaimDetector {
                 statement.length() <= MAX_LENGTH ? statement : statement.substring(0, MAX_LENGTH) + SqlText.OLD_VALUE;
         TransactionOutcome transaction = TransactionOutcome.current();
         CallerClaims caller = CallerClaims.current();
-        Held lock = CurrentLock.innermostLock();
+        Held lock = HeldByThread.innermostLock();
         Set<String> noted = new HashSet<>();
         for (Target target : targets.get(sql)) {
             Claim claim = new Claim(sql, transaction, lock, caller.task(session), target.isConditional);

@@ -16,10 +16,10 @@ import org.springframework.util.StringUtils;
  * client. The text replaces the nodes of sources with lower precedence, such as the application's own file. Without this class, Spring Boot
  * would prefer those. Other properties do not change.
  */
-final class ClusterNodesText extends AbstractBindHandler {
+public final class ClusterNodesText extends AbstractBindHandler {
     private static final ConfigurationPropertyName NODES = ConfigurationPropertyName.of("balsa.nodes");
 
-    ClusterNodesText(BindHandler parent) {
+    public ClusterNodesText(BindHandler parent) {
         super(parent);
     }
 

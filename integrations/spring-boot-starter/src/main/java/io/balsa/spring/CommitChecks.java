@@ -12,11 +12,11 @@ import org.springframework.transaction.TransactionExecutionListener;
  * Rolls back every transaction that a thread commits under a lost lock, including those of the beans that a guarded method calls. A
  * transaction manager calls its listeners after all synchronizations, directly before the commit.
  */
-final class CommitChecks implements BeanPostProcessor {
+public final class CommitChecks implements BeanPostProcessor {
     private static final TransactionExecutionListener CHECK = new TransactionExecutionListener() {
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            CurrentLock.all().forEach(RejectedCommit::throwIfLost);
+            HeldByThread.all().forEach(RejectedCommit::throwIfLost);
         }
     };
 

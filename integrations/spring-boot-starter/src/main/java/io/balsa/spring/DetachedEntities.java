@@ -41,7 +41,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * a stale value looks like the caller's edit. So this listener remembers the row from which an entity was read, for as long as the entity lives.
  * Code without a lock pays for that too, so {@link RowState} and {@link WeakIdentityMap} are built to be cheap.
  */
-final class DetachedEntities
+public final class DetachedEntities
         implements PostLoadEventListener,
                 PostInsertEventListener,
                 PostUpdateEventListener,
@@ -161,7 +161,7 @@ final class DetachedEntities
         }
     }
 
-    static void install(EntityManagerFactory factory) {
+    public static void install(EntityManagerFactory factory) {
         // A closed factory may reach entities through its application's beans, which would then outlive each restart.
         ORIGINS.removeIf(origin -> origin.persister().getFactory().isClosed());
         READ_ONLY_ROWS.removeIf(row -> row.persister().getFactory().isClosed());
@@ -251,7 +251,7 @@ final class DetachedEntities
             loads.put(persister, load);
         }
         int idHash = persister.getIdentifierType().getHashCode(id, persister.getFactory());
-        Held lock = CurrentLock.innermostLock();
+        Held lock = HeldByThread.innermostLock();
         if (lock == null && row.packed() != null) {
             long[] numbers = Arrays.copyOf(row.packed(), row.packed().length + 1);
             numbers[numbers.length - 1] = idHash;
@@ -388,7 +388,7 @@ final class DetachedEntities
      * Notes which arguments of a locked method are current. The method may change their rows in transactions of its own before it saves them, which
      * would look like another holder's work.
      */
-    static void confirm(Object[] arguments, Held lock) {
+    public static void confirm(Object[] arguments, Held lock) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             return;
         }

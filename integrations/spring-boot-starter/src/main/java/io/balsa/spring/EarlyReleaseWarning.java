@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Warns once if {@code withLock} is called in a transaction that may write, since it releases its lock before the commit. Thread-safe. */
-final class EarlyReleaseWarning implements AutoCloseable {
+public final class EarlyReleaseWarning implements AutoCloseable {
     private static final Log LOG = Log.of(EarlyReleaseWarning.class);
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final Registration registration = WithLockObservers.add(this::check);
 
     private void check(Collection<String> keys) {
-        if (CurrentLock.isInTransaction()
+        if (HeldByThread.isInTransaction()
                 && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
                 && !hasWarned.getAndSet(true)) {
             String name = TransactionSynchronizationManager.getCurrentTransactionName();

@@ -19,14 +19,14 @@ import org.eclipse.persistence.sessions.changesets.ObjectChangeSet;
  * Fails an update of EclipseLink under a lock if it replaces another value than the entity has read, whether from the persistence context or
  * from the shared cache. EclipseLink writes only the changed columns, so only those matter. Loaded only if the application has EclipseLink.
  */
-final class EclipseLinkWrites extends DescriptorEventAdapter {
+public final class EclipseLinkWrites extends DescriptorEventAdapter {
     private final AbstractSession server;
 
     private EclipseLinkWrites(AbstractSession server) {
         this.server = server;
     }
 
-    static void install(EntityManagerFactory factory) {
+    public static void install(EntityManagerFactory factory) {
         AbstractSession server = factory.unwrap(AbstractSession.class);
         for (ClassDescriptor type : server.getDescriptors().values()) {
             // A subclass notifies the listeners of its root.

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** The state of one election in this application: whether this instance leads, and the work that it runs as leader. Thread-safe. */
-final class Election implements LeadershipListener {
+public final class Election implements LeadershipListener {
     private static final Log LOG = Log.of(Election.class);
 
     private final String name;
@@ -29,12 +29,12 @@ final class Election implements LeadershipListener {
     }
 
     /** The present leadership of this process, or null. */
-    Term term() {
+    public Term term() {
         return term;
     }
 
     /** Runs a task on another thread after each change of {@link #term}. */
-    void observe(Runnable observer) {
+    public void observe(Runnable observer) {
         observers.add(observer);
     }
 
@@ -51,11 +51,11 @@ final class Election implements LeadershipListener {
         observers.forEach(ApplicationThreads.shared()::execute);
         lease.onLost(begun::end);
         // Listeners run work of the leader, too.
-        CurrentLock.enter(begun);
+        HeldByThread.enter(begun);
         try {
             events.publishEvent(new LeadershipGainedEvent(name, lease));
         } finally {
-            CurrentLock.exit();
+            HeldByThread.exit();
             work.close();
         }
     }

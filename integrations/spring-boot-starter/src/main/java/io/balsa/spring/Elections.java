@@ -16,9 +16,9 @@ import org.springframework.context.SmartLifecycle;
  * The elections in which this application takes part. It campaigns as soon as the application has started. It resigns after the web server
  * and the schedulers have stopped, and before the session is closed. Thread-safe.
  */
-final class Elections implements SmartLifecycle, DisposableBean {
+public final class Elections implements SmartLifecycle, DisposableBean {
     /** Lower than the phase of Spring's schedulers, which is half of the largest integer, so that their tasks end first. */
-    static final int PHASE = Integer.MAX_VALUE / 2 - 1_024;
+    public static final int PHASE = Integer.MAX_VALUE / 2 - 1_024;
 
     private final Session session;
     private final Duration ttl;
@@ -28,14 +28,14 @@ final class Elections implements SmartLifecycle, DisposableBean {
     private final Map<LeaderElection, Registration> campaigns = new LinkedHashMap<>();
     private boolean isRunning;
 
-    Elections(Session session, Duration ttl, ApplicationEventPublisher events) {
+    public Elections(Session session, Duration ttl, ApplicationEventPublisher events) {
         this.session = session;
         this.ttl = ttl;
         this.events = events;
     }
 
     /** Takes part in an election as soon as the application has started. */
-    synchronized Election join(String name) {
+    public synchronized Election join(String name) {
         return elections.computeIfAbsent(name, newName -> {
             Election election = new Election(newName, events);
             if (isRunning) {
@@ -46,7 +46,7 @@ final class Elections implements SmartLifecycle, DisposableBean {
     }
 
     /** The threads that work as the leader of an election. */
-    synchronized List<Thread> threads() {
+    public synchronized List<Thread> threads() {
         return elections.values().stream()
                 .map(Election::term)
                 .filter(Objects::nonNull)

@@ -29,7 +29,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.env.Environment;
 
 /** The node that the application's configuration describes, with its parts. Errors name the properties as the configuration does. */
-final class EmbeddedNode implements AutoCloseable {
+public final class EmbeddedNode implements AutoCloseable {
     private static final Log LOG = Log.of(EmbeddedNode.class);
 
     /** The names of options in messages of the node, each with the name of the property. */
@@ -68,8 +68,13 @@ final class EmbeddedNode implements AutoCloseable {
         this.more = more;
     }
 
-    /** @throws StartFailure for errors that the user of the application can correct */
-    static EmbeddedNode start(BalsaProperties properties, Environment environment, Optional<NodeTracing> tracing) {
+    /**
+     * Starts the node.
+     *
+     * @throws StartFailure for errors that the user of the application can correct
+     */
+    public static EmbeddedNode start(
+            BalsaProperties properties, Environment environment, Optional<NodeTracing> tracing) {
         NodeProperties more = NodeProperties.of(environment);
         EmbeddedNode embedded = !properties.inMemory() && Launch.isTestOnRealData(environment)
                 ? standIn(properties, more)
@@ -167,7 +172,7 @@ final class EmbeddedNode implements AutoCloseable {
         }
     }
 
-    synchronized CoordinationNode node() {
+    public synchronized CoordinationNode node() {
         return node;
     }
 

@@ -7,7 +7,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ObjectUtils;
 
 /** Installs the checks of stale writes in each JPA provider, if the application has a locked method. Warns about what they can't cover. */
-record EntityChecks(
+public record EntityChecks(
         ConfigurableListableBeanFactory beans,
         GuardPostProcessor<LockGuard> locks,
         GuardPostProcessor<LeaderGuard> leaders)

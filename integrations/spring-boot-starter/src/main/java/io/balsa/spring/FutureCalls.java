@@ -23,7 +23,7 @@ final class FutureCalls {
      * @param decorator carries the caller's context to the thread that runs the method
      */
     static CompletableFuture<Object> guard(MethodInvocation call, Admission admission, TaskDecorator decorator) {
-        List<Held> outer = CurrentLock.all();
+        List<Held> outer = HeldByThread.all();
         CompletableFuture<Object> result = new CompletableFuture<>();
         CompletableFuture<Permit> granted = new CompletableFuture<>();
         Runnable body = () -> run(call, granted.join(), outer, result);

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.lock.DistributedLock;
 import io.balsa.raft.logging.Log;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -19,7 +20,11 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -28,9 +33,15 @@ import org.springframework.util.ClassUtils;
  *
  * @param <G> the content of an annotation
  */
-final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+public final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAwareAdvisingPostProcessor {
     private static final long serialVersionUID = 1L;
     private static final Log LOG = Log.of(GuardPostProcessor.class);
+
+    /** The lock is acquired on the thread that runs the method ({@code @Async}), and before a transaction begins. */
+    private static final int LOCK_ORDER = Ordered.LOWEST_PRECEDENCE - 20;
+
+    /** The leadership is checked first, so an instance that does not lead acquires no lock. */
+    private static final int LEADER_ORDER = Ordered.LOWEST_PRECEDENCE - 10;
 
     private final String annotation;
     private final transient GuardedMethods<G> methods;
@@ -60,6 +71,34 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         setBeforeExistingAdvisors(true);
         setProxyTargetClass(true);
         setOrder(order);
+    }
+
+    public static GuardPostProcessor<LockGuard> forLocks(
+            ConfigurableBeanFactory beans,
+            ObjectProvider<DistributedLock> locks,
+            ObjectProvider<LockedCalls> calls,
+            Environment environment) {
+        AdviceProperties properties = AdviceProperties.of(environment, beans.getBeanClassLoader());
+        GuardedMethods<LockGuard> methods = new LockGuardedMethods(beans);
+        return new GuardPostProcessor<>(
+                "@BalsaLock",
+                methods,
+                new LockInterceptor(methods, locks::getObject, calls::getObject, properties),
+                guard -> {},
+                properties,
+                LOCK_ORDER);
+    }
+
+    public static GuardPostProcessor<LeaderGuard> forLeaders(
+            ConfigurableBeanFactory beans, ObjectProvider<Elections> elections, Environment environment) {
+        GuardedMethods<LeaderGuard> methods = new LeaderGuardedMethods(beans);
+        return new GuardPostProcessor<>(
+                "@LeaderOnly",
+                methods,
+                new LeaderInterceptor(methods, name -> elections.getObject().join(name)),
+                guard -> elections.getObject().join(guard.election()),
+                AdviceProperties.of(environment, beans.getBeanClassLoader()),
+                LEADER_ORDER);
     }
 
     @Override
@@ -107,7 +146,7 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
                 break;
             }
         }
-        if (CurrentLock.HAS_TRANSACTIONS) {
+        if (HeldByThread.HAS_TRANSACTIONS) {
             proxy.addAdvisor(innermost);
         }
     }
@@ -160,7 +199,7 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         return AnnotatedElementUtils.hasAnnotation(method, one) || AnnotatedElementUtils.hasAnnotation(method, other);
     }
 
-    static String nameOf(Class<?> type, Method method) {
+    public static String nameOf(Class<?> type, Method method) {
         return type.getSimpleName() + "." + method.getName();
     }
 }

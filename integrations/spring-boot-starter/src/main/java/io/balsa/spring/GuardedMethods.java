@@ -41,7 +41,7 @@ abstract class GuardedMethods<G> extends StaticMethodMatcherPointcut {
     }
 
     /** The annotation of a method; empty without one. */
-    final Optional<G> find(Method method, Class<?> type) {
+    public final Optional<G> find(Method method, Class<?> type) {
         return Optional.ofNullable(of(type).get(AopUtils.getMostSpecificMethod(method, ClassUtils.getUserClass(type))));
     }
 

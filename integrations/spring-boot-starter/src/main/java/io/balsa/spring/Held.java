@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** A lock or a leadership under which methods run. Thread-safe. */
-interface Held {
+public interface Held {
     /** The lease that stands for all keys: if possible, one that is released with this call and not with its caller. */
     LockLease lease();
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** The locks of one call of a method with {@link BalsaLock}. They are released after that call and all its permits. Thread-safe. */
-final class HeldLock implements Held, AutoCloseable {
+public final class HeldLock implements Held, AutoCloseable {
     private final CallKeys keys;
     private final HeldLocks acquired;
     private final List<LockLease> leases;
@@ -21,7 +21,7 @@ final class HeldLock implements Held, AutoCloseable {
     private final AtomicInteger uses = new AtomicInteger(1);
 
     /** @param release releases what the call has acquired */
-    HeldLock(CallKeys keys, HeldLocks acquired, Supplier<CompletableFuture<?>> release, LockedCalls calls) {
+    public HeldLock(CallKeys keys, HeldLocks acquired, Supplier<CompletableFuture<?>> release, LockedCalls calls) {
         this.keys = keys;
         this.acquired = acquired;
         this.leases = keys.leases(acquired);
@@ -30,12 +30,12 @@ final class HeldLock implements Held, AutoCloseable {
     }
 
     /** For a call that reenters all its keys. */
-    static HeldLock reentering(CallKeys keys, LockedCalls calls) {
+    public static HeldLock reentering(CallKeys keys, LockedCalls calls) {
         return new HeldLock(keys, null, () -> CompletableFuture.completedFuture(null), calls);
     }
 
     /** The permit of the asynchronous call that has acquired the locks. It takes the place of {@link #close}. */
-    Permit firstPermit() {
+    public Permit firstPermit() {
         return newPermit();
     }
 

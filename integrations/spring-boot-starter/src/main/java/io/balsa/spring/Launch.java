@@ -16,7 +16,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.Resource;
 
 /** Tells builds and tests from the running application, which alone may open the node's data directory. */
-final class Launch {
+public final class Launch {
     private static final ConfigurationPropertyName DATA_DIRECTORY =
             ConfigurationPropertyName.of("balsa.data-directory");
     /** The sources of a test's {@code properties}, of {@code @DynamicPropertySource} and of {@code TestPropertyValues}. */
@@ -28,12 +28,12 @@ final class Launch {
     private Launch() {}
 
     /** Whether Spring's AOT processing runs the application, at build time. */
-    static boolean isAotProcessing() {
+    public static boolean isAotProcessing() {
         return Boolean.getBoolean("spring.aot.processing");
     }
 
     /** Whether Spring's test framework is loading a context whose data directory is the application's, not one that the test has set. */
-    static boolean isTestOnRealData(Environment environment) {
+    public static boolean isTestOnRealData(Environment environment) {
         if (!StackWalker.getInstance()
                         .walk(frames -> frames.anyMatch(
                                 frame -> frame.getClassName().startsWith("org.springframework.test.context.cache.")))

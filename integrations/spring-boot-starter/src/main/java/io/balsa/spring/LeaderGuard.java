@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The content of {@link LeaderOnly} at one method. */
-record LeaderGuard(String election, Optional<JdbcFence> fence) implements Guard {
+public record LeaderGuard(String election, Optional<JdbcFence> fence) implements Guard {
     @Override
     public Optional<Held> ownAmong(List<Held> held) {
         return held.stream()

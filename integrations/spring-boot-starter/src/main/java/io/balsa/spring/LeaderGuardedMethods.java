@@ -9,10 +9,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 
 /** The methods with {@link LeaderOnly}. */
-final class LeaderGuardedMethods extends GuardedMethods<LeaderGuard> {
+public final class LeaderGuardedMethods extends GuardedMethods<LeaderGuard> {
     private final ConfigurableBeanFactory beans;
 
-    LeaderGuardedMethods(ConfigurableBeanFactory beans) {
+    public LeaderGuardedMethods(ConfigurableBeanFactory beans) {
         this.beans = beans;
     }
 

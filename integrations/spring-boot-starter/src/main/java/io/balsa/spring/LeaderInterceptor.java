@@ -43,15 +43,15 @@ final class LeaderInterceptor implements MethodInterceptor {
         }
         Term term = elections.apply(name).term();
         Works.Work work = term == null ? null : term.begin();
-        boolean isWithin = isWorkOfLeader(name, CurrentLock.all());
+        boolean isWithin = isWorkOfLeader(name, HeldByThread.all());
         if (work == null) {
             skip(method, name, isWithin);
             return Skipped.value(call.getMethod());
         }
         skipping.remove(name);
-        CurrentLock.enter(term);
+        HeldByThread.enter(term);
         try {
-            CurrentLock.keepForTransaction(term);
+            HeldByThread.keepForTransaction(term);
             return call.proceed();
         } catch (Exception failure) {
             if (isWithin || !term.isOver() || RejectedCommit.isCauseOf(failure)) {
@@ -61,7 +61,7 @@ final class LeaderInterceptor implements MethodInterceptor {
             LOG.debug("{} was interrupted", method, failure);
             return Skipped.value(call.getMethod());
         } finally {
-            CurrentLock.exit();
+            HeldByThread.exit();
             if (work.isInterrupted()) {
                 LOG.warn("{} was interrupted: this instance does not lead election '{}' any more", method, name);
             }
@@ -83,7 +83,7 @@ final class LeaderInterceptor implements MethodInterceptor {
         }
         skipping.remove(name);
         if (kind == ResultKind.FUTURE) {
-            CurrentLock.keepForTransaction(permit.get().held());
+            HeldByThread.keepForTransaction(permit.get().held());
         }
         return permit;
     }

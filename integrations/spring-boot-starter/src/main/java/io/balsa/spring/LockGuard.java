@@ -15,7 +15,7 @@ import org.aopalliance.intercept.MethodInvocation;
  * @param skips whether to skip the call if the lock is not acquired in time
  * @param hasExecutor whether Spring runs the method on an executor, because of {@code @Async}
  */
-record LockGuard(
+public record LockGuard(
         List<LockKey> keys,
         LockTimes times,
         boolean skips,

@@ -71,7 +71,7 @@ final class LockInterceptor implements MethodInterceptor {
         if (guard.kind() == ResultKind.FUTURE
                 && !properties.futuresOnCallingThread()
                 && !guard.hasExecutor()
-                && !CurrentLock.isInTransaction()) {
+                && !HeldByThread.isInTransaction()) {
             return FutureCalls.guard(
                     call, admission(call, guard, type), calls.get().decorator());
         }
@@ -85,7 +85,7 @@ final class LockInterceptor implements MethodInterceptor {
         LockedCalls running = calls.get();
         // Registered before the lock is acquired, so that the end of the application also ends the wait.
         try (Works.Work work = running.works().begin()) {
-            CallKeys keys = new CallKeys(names, CurrentLock::find);
+            CallKeys keys = new CallKeys(names, HeldByThread::find);
             Optional<Permit> reentered = keys.sameAsCaller();
             if (reentered.isPresent()) {
                 try {
@@ -123,7 +123,7 @@ final class LockInterceptor implements MethodInterceptor {
             }
             if (scope != null) {
                 try (HeldLock lock = new HeldLock(keys, scope, scope::closeAsync, running)) {
-                    CurrentLock.keepForTransaction(lock);
+                    HeldByThread.keepForTransaction(lock);
                     if (properties.refreshEntities()) {
                         PersistenceContexts.lockAcquired(lock, call);
                     }
@@ -139,7 +139,7 @@ final class LockInterceptor implements MethodInterceptor {
     private Admission admission(MethodInvocation call, LockGuard guard, Class<?> type) {
         boolean isScheduled = isScheduledRun(type, call.getMethod());
         return (outer, admitted) -> {
-            CallKeys keys = new CallKeys(guard.keysOf(call), key -> CurrentLock.find(key, outer));
+            CallKeys keys = new CallKeys(guard.keysOf(call), key -> HeldByThread.find(key, outer));
             if (keys.missing().isEmpty()) {
                 Admission.grant(
                         keys.sameAsCaller()
@@ -262,7 +262,7 @@ final class LockInterceptor implements MethodInterceptor {
             throw held.lostBeforeStart();
         }
         Object value;
-        CurrentLock.enter(held);
+        HeldByThread.enter(held);
         try (Registration loss = held.onLost(work::interrupt)) {
             Objects.requireNonNull(loss);
             value = call.proceed();
@@ -273,7 +273,7 @@ final class LockInterceptor implements MethodInterceptor {
             work.keepInterruptOf(failure);
             throw held.lostAfter(null, failure);
         } finally {
-            CurrentLock.exit();
+            HeldByThread.exit();
         }
         if (value instanceof CompletionStage<?> future) {
             CompletableFuture<Object> result = new CompletableFuture<>();

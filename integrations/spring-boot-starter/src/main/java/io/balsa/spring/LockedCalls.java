@@ -13,7 +13,7 @@ import org.springframework.core.task.support.CompositeTaskDecorator;
  * The calls that run under a {@link BalsaLock}. At the end of the application, the remaining calls are interrupted, and subscriptions cancelled. Their locks are released
  * when they and the futures that they returned have ended, so that no other instance works at the same time. Thread-safe.
  */
-final class LockedCalls implements SmartLifecycle {
+public final class LockedCalls implements SmartLifecycle {
     private static final Log LOG = Log.of(LockedCalls.class);
     private static final long LONGEST_END_SECONDS = 10;
 
@@ -24,28 +24,28 @@ final class LockedCalls implements SmartLifecycle {
     private volatile Predicate<Thread> isSpared = thread -> false;
 
     /** @param decorators carry the context of a caller to another thread */
-    LockedCalls(List<TaskDecorator> decorators) {
+    public LockedCalls(List<TaskDecorator> decorators) {
         this.decorator = new CompositeTaskDecorator(
                 Stream.concat(decorators.stream(), CallerContext.decorators()).toList());
     }
 
     /** The calls that hold a lock or wait for one. */
-    Works works() {
+    public Works works() {
         return works;
     }
 
     /** The application's task decorators and those of {@link CallerContext}, as one. */
-    TaskDecorator decorator() {
+    public TaskDecorator decorator() {
         return decorator;
     }
 
     /** Exempts threads from the interrupt at shutdown. */
-    void spare(Predicate<Thread> threads) {
+    public void spare(Predicate<Thread> threads) {
         isSpared = threads;
     }
 
     /** Whether the application is ending. */
-    boolean areEnding() {
+    public boolean areEnding() {
         return areEnding;
     }
 

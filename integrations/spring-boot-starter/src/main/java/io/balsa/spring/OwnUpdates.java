@@ -47,7 +47,7 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
     }
 
     private static boolean isCallers(Held lock, Held readUnder) {
-        return CurrentLock.all().contains(lock) || (readUnder != null && lock.lease() == readUnder.lease());
+        return HeldByThread.all().contains(lock) || (readUnder != null && lock.lease() == readUnder.lease());
     }
 
     /** Not those of numbers and documents, whose edits are computed from the old value. */

@@ -26,8 +26,6 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -75,19 +73,8 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
             Class<?> type =
                     ScopedProxyUtils.isScopedTarget(bean) ? null : AutoProxyUtils.determineTargetClass(beans, bean);
             if (type != null && !type.getName().startsWith("org.springframework.")) {
-                annotatedIn(type).forEach((method, annotation) -> add(bean, type, method, annotation));
+                WorkerAdvice.annotatedIn(type).forEach((method, annotation) -> add(bean, type, method, annotation));
             }
-        }
-    }
-
-    static Map<Method, Partitioned> annotatedIn(Class<?> type) {
-        try {
-            return MethodIntrospector.selectMethods(
-                    ClassUtils.getUserClass(type), (MethodIntrospector.MetadataLookup<Partitioned>)
-                            method -> AnnotatedElementUtils.findMergedAnnotation(method, Partitioned.class));
-        } catch (IllegalStateException | LinkageError missingClass) {
-            // A library's bean may name optional classes in its methods.
-            return Map.of();
         }
     }
 
@@ -155,7 +142,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     private void invoke(Method method, Object bean, Partition partition) throws Exception {
         try {
             method.invoke(
-                    bean, CurrentLock.HAS_TRANSACTIONS ? new TransactionalPartition(partition, session) : partition);
+                    bean, HeldByThread.HAS_TRANSACTIONS ? new TransactionalPartition(partition, session) : partition);
         } catch (InvocationTargetException e) {
             ReflectionUtils.rethrowException(e.getCause());
         }

@@ -14,7 +14,7 @@ import org.aopalliance.intercept.MethodInvocation;
  * One call's share of a lock or leadership, bound to no thread. Until it is released, the lock is kept, the next leader does not begin, and
  * the shutdown of the application waits. Thread-safe.
  */
-final class Permit {
+public final class Permit {
     private final Held held;
     private final Works works;
     private final Supplier<CompletableFuture<?>> onRelease;
@@ -34,17 +34,17 @@ final class Permit {
         works.follow(released, () -> revoke(interruption.get()));
     }
 
-    Held held() {
+    public Held held() {
         return held;
     }
 
     /** Completed with the reason when the call is to stop: at shutdown, when the leadership ends, or by {@link #revoke}. */
-    CompletableFuture<RuntimeException> revoked() {
+    public CompletableFuture<RuntimeException> revoked() {
         return revoked;
     }
 
     /** Asks the call to stop. The application's handlers run on another thread, since they may block. */
-    void revoke(RuntimeException reason) {
+    public void revoke(RuntimeException reason) {
         ApplicationThreads.shared().execute(() -> revoked.complete(reason));
     }
 
@@ -53,12 +53,12 @@ final class Permit {
      *
      * @param outer the locks of the callers, innermost first; nested calls reenter them
      */
-    Object proceed(MethodInvocation call, List<Held> outer) throws Throwable {
+    public Object proceed(MethodInvocation call, List<Held> outer) throws Throwable {
         List<Registration> borrowed =
                 held.leases().stream().map(ThreadBoundLock::workUnder).toList();
         try (Works.Work work = works.begin();
                 Registration loss = held.onLost(work::interrupt);
-                Registration scope = CurrentLock.enter(held, outer)) {
+                Registration scope = HeldByThread.enter(held, outer)) {
             Objects.requireNonNull(loss);
             Objects.requireNonNull(scope);
             if (!held.isValid()) {
@@ -77,7 +77,7 @@ final class Permit {
      * @param failure of the work, or null
      * @return null if the work succeeded under its lock
      */
-    Throwable outcome(Object value, Throwable failure) {
+    public Throwable outcome(Object value, Throwable failure) {
         // The lease of a leader that resigns is invalid at once, but the next leader waits for this work.
         boolean isDoneAsLeader = failure == null && held instanceof Term;
         return held.isValid() || isDoneAsLeader || wasLostBeforeStart ? failure : held.lostAfter(value, failure);
@@ -88,7 +88,7 @@ final class Permit {
      *
      * @return completes normally when the cluster has responded, or has failed to; the release is then retried in the background
      */
-    CompletableFuture<Void> release() {
+    public CompletableFuture<Void> release() {
         if (!isReleased.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(null);
         }

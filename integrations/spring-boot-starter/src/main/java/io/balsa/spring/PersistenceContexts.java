@@ -49,7 +49,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * has changed. That session can't see all that the application's has seen, so a difference alone proves nothing: see {@link SessionStatements},
  * {@link OwnUpdates} and {@link TableVisibility}. An entity in doubt stays as it is, and {@link StaleWrites} checks its write.
  */
-final class PersistenceContexts {
+public final class PersistenceContexts {
     private static final Log LOG = Log.of(PersistenceContexts.class);
     private static final int BATCH_SIZE = 500;
     /** Without a limit, a loop that locks each of N entities would read N times N rows. {@link StaleWrites} covers the others. */
@@ -63,7 +63,7 @@ final class PersistenceContexts {
     private PersistenceContexts() {}
 
     /** Advice that notes where the caller's entities end, and those of the security expression begin. */
-    static final class BeforeSecurity implements MethodInterceptor {
+    public static final class BeforeSecurity implements MethodInterceptor {
         @Override
         public Object invoke(MethodInvocation call) throws Throwable {
             IdentityHashMap<SessionImplementor, Integer> sizes = new IdentityHashMap<>();
@@ -76,20 +76,25 @@ final class PersistenceContexts {
     }
 
     /** Refreshes, and prepares for a transaction that has begun before the lock. */
-    static void lockAcquired(Held lock, MethodInvocation call) {
+    public static void lockAcquired(Held lock, MethodInvocation call) {
         sessions().forEach(session -> StaleWrites.of(session).detectSnapshot());
         ((ProxyMethodInvocation) call).setUserAttribute(IN_DOUBT, refreshAll(lock, call));
     }
 
     /** A transaction manager or an aspect may have made the settings that a read before the method's transaction lacked. */
-    static void retryInTransaction(Held lock, MethodInvocation call) {
+    public static void retryInTransaction(Held lock, MethodInvocation call) {
         if (((ProxyMethodInvocation) call).getUserAttribute(IN_DOUBT) instanceof Set<?> types && !types.isEmpty()) {
             warn(CallersTransaction.isActive() ? refreshAll(lock, call) : types);
         }
     }
 
-    /** @throws org.springframework.dao.OptimisticLockingFailureException if an entity can't be refreshed without losing an update */
-    static void refresh(Held lock, MethodInvocation call) {
+    /**
+     * Refreshes the entities that the calling thread has read.
+     *
+     * @throws org.springframework.dao.OptimisticLockingFailureException if an entity can't be refreshed without losing
+     *     an update
+     */
+    public static void refresh(Held lock, MethodInvocation call) {
         warn(refreshAll(lock, call));
     }
 

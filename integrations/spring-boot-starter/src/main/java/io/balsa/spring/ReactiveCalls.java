@@ -30,7 +30,7 @@ import reactor.util.context.ContextView;
  */
 // A cancellation does not wait for the release.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class ReactiveCalls {
+public final class ReactiveCalls {
     /** The locks and leaderships of a subscription, innermost first. Also their key in the context. */
     private record Scope(List<Held> held) {}
 
@@ -59,7 +59,7 @@ final class ReactiveCalls {
         }));
     }
 
-    static List<Held> scopeOf(ContextView context) {
+    public static List<Held> scopeOf(ContextView context) {
         return context.getOrDefault(Scope.class, new Scope(List.of())).held();
     }
 
@@ -84,8 +84,8 @@ final class ReactiveCalls {
             ContextView context) {
         List<Held> outer = Stream.of(
                         scopeOf(context),
-                        CurrentLock.all(),
-                        CurrentLock.HAS_TRANSACTIONS ? CallersReactiveTransaction.held(context) : List.<Held>of())
+                        HeldByThread.all(),
+                        HeldByThread.HAS_TRANSACTIONS ? CallersReactiveTransaction.held(context) : List.<Held>of())
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
@@ -110,7 +110,7 @@ final class ReactiveCalls {
                         return Mono.justOrEmpty(Skipped.value(call.getMethod()));
                     }
                     Permit permit = admitted.get();
-                    if (CurrentLock.HAS_TRANSACTIONS) {
+                    if (HeldByThread.HAS_TRANSACTIONS) {
                         CallersReactiveTransaction.keep(permit.held(), context);
                     }
                     Flux<Object> work =

@@ -34,6 +34,6 @@ public final class ReactiveCurrentLock {
 
     /** Like {@link #lease()}, for one of the {@link BalsaLock#keys} of this method or its callers. */
     public static Mono<LockLease> lease(String key) {
-        return Mono.deferContextual(context -> Mono.just(CurrentLock.leaseAmong(ReactiveCalls.scopeOf(context), key)));
+        return Mono.deferContextual(context -> Mono.just(HeldByThread.leaseAmong(ReactiveCalls.scopeOf(context), key)));
     }
 }

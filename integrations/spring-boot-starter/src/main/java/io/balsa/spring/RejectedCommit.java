@@ -3,7 +3,7 @@ package io.balsa.spring;
 import io.balsa.lock.LockLostException;
 
 /** The cause of a {@link LockLostException} that rolled a transaction back. */
-final class RejectedCommit extends RuntimeException {
+public final class RejectedCommit extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private RejectedCommit() {
@@ -11,13 +11,13 @@ final class RejectedCommit extends RuntimeException {
     }
 
     /** Called before a commit. */
-    static void throwIfLost(Held held) {
+    public static void throwIfLost(Held held) {
         if (held.isLost()) {
             throw held.lostAfter(null, new RejectedCommit());
         }
     }
 
-    static boolean isCauseOf(Exception failure) {
+    public static boolean isCauseOf(Exception failure) {
         return failure.getCause() instanceof RejectedCommit;
     }
 }

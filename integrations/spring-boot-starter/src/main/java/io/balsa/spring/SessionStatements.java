@@ -30,7 +30,7 @@ import org.hibernate.resource.jdbc.spi.StatementInspector;
  * The distinct statements of one session. A second read proves a change only if it asks what the session has asked, and Hibernate keeps no record
  * of that. Recording keeps a reference to the text, which is examined only when a lock finds a difference. Thread-safe.
  */
-final class SessionStatements {
+public final class SessionStatements {
     private static final int MAX_CHARACTERS = 4 * 1024 * 1024;
     /** Beyond this, only a few statements per combination of tables are kept, so that generated SQL displaces no other. */
     private static final int MAX_UNGROUPED_CHARACTERS = 256 * 1024;
@@ -81,7 +81,7 @@ final class SessionStatements {
         }
     }
 
-    static void install(EntityManagerFactory bean) {
+    public static void install(EntityManagerFactory bean) {
         SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
         LazyCollections.install(factory);
         factory.getMappingMetamodel().forEachEntityDescriptor(type -> {

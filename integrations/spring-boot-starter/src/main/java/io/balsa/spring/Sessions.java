@@ -20,7 +20,7 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 
 /** Opens the session of an application by its configuration. */
-final class Sessions {
+public final class Sessions {
     private static final Log LOG = Log.of(Sessions.class);
 
     private Sessions() {}
@@ -31,7 +31,7 @@ final class Sessions {
      *
      * @throws StartFailure if the configuration is wrong, or the cluster does not answer in the time that it gives
      */
-    static Session open(
+    public static Session open(
             BalsaProperties properties, Optional<CoordinationNode> node, Environment environment, CallTracing tracing) {
         NodeProperties.warnOfUnused(environment);
         SessionOptions options = options(properties, environment, tracing);
@@ -58,7 +58,7 @@ final class Sessions {
      * @param request gets the time that is left
      * @throws StartFailure if the cluster does not answer in time, or refuses the application
      */
-    static <T> T waiting(
+    public static <T> T waiting(
             Optional<CoordinationNode> node, Duration patience, String wayOut, Function<Duration, T> request) {
         long beganNanos = System.nanoTime();
         try {
@@ -83,7 +83,8 @@ final class Sessions {
     }
 
     /** Makes a client that needs no session, over the application's own node or over the network. It does not wait for a connection. */
-    static StateClient client(BalsaProperties properties, Optional<CoordinationNode> node, Environment environment) {
+    public static StateClient client(
+            BalsaProperties properties, Optional<CoordinationNode> node, Environment environment) {
         SessionOptions options = options(properties, environment, CallTracing.NONE);
         return withFiles(() -> node.map(own -> own.withoutSession(options))
                 .orElseGet(() -> StateClient.connect(ClientAddresses.of(properties), options)));

@@ -1,22 +1,22 @@
 package io.balsa.spring;
 
 /** The application can't start because of its use of Balsa. Spring Boot shows the message and the action that corrects it. */
-final class StartFailure extends RuntimeException {
+public final class StartFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String action;
 
     /** @param action what to do, in whole sentences */
-    StartFailure(String message, String action) {
+    public StartFailure(String message, String action) {
         this(message, action, null);
     }
 
-    StartFailure(String message, String action, Throwable cause) {
+    public StartFailure(String message, String action, Throwable cause) {
         super(message, cause);
         this.action = action;
     }
 
-    String action() {
+    public String action() {
         return action;
     }
 }

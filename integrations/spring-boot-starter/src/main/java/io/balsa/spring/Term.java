@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** One leadership of this process, with the threads that run its work. Thread-safe. */
-final class Term implements Held {
+public final class Term implements Held {
     private static final long LONGEST_WAIT_NANOS = TimeUnit.DAYS.toNanos(365);
 
     private final LockLease lease;
@@ -41,7 +41,7 @@ final class Term implements Held {
      *
      * @return the work, which the caller closes at its end; null if the leadership has ended
      */
-    synchronized Works.Work begin() {
+    public synchronized Works.Work begin() {
         return isOver() ? null : works.begin();
     }
 
@@ -51,7 +51,7 @@ final class Term implements Held {
     }
 
     /** Whether the leadership has ended, or its work must end. */
-    synchronized boolean isOver() {
+    public synchronized boolean isOver() {
         return isOver || !lease.isValid();
     }
 

@@ -53,8 +53,8 @@ final class TransactionAdvice implements MethodInterceptor {
         if (ResultKind.of(call.getMethod()) == ResultKind.REACTIVE) {
             return ReactiveCalls.keepForTransaction(call, guard);
         }
-        Optional<Held> held = guard.ownAmong(CurrentLock.all());
-        held.ifPresent(CurrentLock::keepForTransaction);
+        Optional<Held> held = guard.ownAmong(HeldByThread.all());
+        held.ifPresent(HeldByThread::keepForTransaction);
         if (guard.fence().isPresent()) {
             String method = GuardPostProcessor.nameOf(type, call.getMethod());
             Held own = held.orElseThrow(

@@ -5,6 +5,7 @@ import jakarta.annotation.security.PermitAll;
 import jakarta.annotation.security.RolesAllowed;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.security.access.annotation.Secured;
@@ -31,17 +33,18 @@ import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authorization.method.AuthorizationInterceptorsOrder;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.context.SecurityContextHolderStrategy;
+import org.springframework.util.ClassUtils;
 
 /**
  * Makes sure that a call of a {@link Partitioned} method does the work before it returns. It looks at the proxy's advice, since an
  * annotation that is not enabled does no harm. It has no order, and so runs after the post-processors that add advice.
  */
-final class WorkerAdvice implements BeanPostProcessor {
+public final class WorkerAdvice implements BeanPostProcessor {
     private static final Log LOG = Log.of(WorkerAdvice.class);
 
     private final BeanFactory beans;
 
-    WorkerAdvice(BeanFactory beans) {
+    public WorkerAdvice(BeanFactory beans) {
         this.beans = beans;
     }
 
@@ -49,9 +52,20 @@ final class WorkerAdvice implements BeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof Advised proxy) {
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-            PartitionedMethods.annotatedIn(type).keySet().forEach(worker -> adapt(proxy, type, worker));
+            annotatedIn(type).keySet().forEach(worker -> adapt(proxy, type, worker));
         }
         return bean;
+    }
+
+    public static Map<Method, Partitioned> annotatedIn(Class<?> type) {
+        try {
+            return MethodIntrospector.selectMethods(
+                    ClassUtils.getUserClass(type), (MethodIntrospector.MetadataLookup<Partitioned>)
+                            method -> AnnotatedElementUtils.findMergedAnnotation(method, Partitioned.class));
+        } catch (IllegalStateException | LinkageError missingClass) {
+            // A library's bean may name optional classes in its methods.
+            return Map.of();
+        }
     }
 
     private void adapt(Advised proxy, Class<?> type, Method worker) {

@@ -11,29 +11,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The work under one lock: threads, which can be interrupted, and futures. Thread-safe. */
-final class Works {
+public final class Works {
     // Guarded by this.
     private final Set<Work> works = new HashSet<>();
     private final Map<CompletionStage<?>, Runnable> futures = new HashMap<>();
 
     /** The work of one thread. Work under another lock may be nested in it. */
-    final class Work implements AutoCloseable {
+    public final class Work implements AutoCloseable {
         private final WorkInterrupter interrupter = WorkInterrupter.begin();
 
         private Work() {}
 
         /** Interrupts the thread once, unless the work has ended. */
-        void interrupt() {
+        public void interrupt() {
             interrupter.interrupt();
         }
 
         /** Whether the work was interrupted. */
-        boolean isInterrupted() {
+        public boolean isInterrupted() {
             return interrupter.hasInterrupted();
         }
 
         /** See {@link WorkInterrupter#keepInterruptOf}. */
-        void keepInterruptOf(Throwable failure) {
+        public void keepInterruptOf(Throwable failure) {
             interrupter.keepInterruptOf(failure);
         }
 
@@ -49,7 +49,7 @@ final class Works {
     }
 
     /** Begins work on the calling thread. */
-    synchronized Work begin() {
+    public synchronized Work begin() {
         Work work = new Work();
         works.add(work);
         return work;
@@ -62,7 +62,7 @@ final class Works {
      */
     // A failure of the future reaches the caller of the method.
     @SuppressWarnings("FutureReturnValueIgnored")
-    void follow(CompletionStage<?> future, Runnable onInterrupt) {
+    public void follow(CompletionStage<?> future, Runnable onInterrupt) {
         synchronized (this) {
             futures.put(future, onInterrupt);
         }
@@ -75,7 +75,7 @@ final class Works {
     }
 
     /** The threads that work now. */
-    synchronized List<Thread> threads() {
+    public synchronized List<Thread> threads() {
         return works.stream().map(work -> work.interrupter.thread()).toList();
     }
 
@@ -90,7 +90,7 @@ final class Works {
      *
      * @return false if the time was over first
      */
-    synchronized boolean awaitEnd(long patienceNanos) throws InterruptedException {
+    public synchronized boolean awaitEnd(long patienceNanos) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + patienceNanos;
         while (!works.isEmpty() || !futures.isEmpty()) {
             long leftNanos = deadlineNanos - System.nanoTime();

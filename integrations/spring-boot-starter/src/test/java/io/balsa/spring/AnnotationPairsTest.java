@@ -212,7 +212,7 @@ class AnnotationPairsTest extends OneNodeTest {
                     balsa == Balsa.PARTITIONED ? "work" : isCallback() || other == Other.SCHEDULED ? "run" : "call";
             return new ByteBuddy()
                     .subclass(Subject.class)
-                    .name("io.balsa.spring." + name())
+                    .name(Subject.class.getPackageName() + "." + name())
                     .annotateType(onClass)
                     .method(ElementMatchers.named(method))
                     .intercept(SuperMethodCall.INSTANCE)
@@ -267,7 +267,7 @@ class AnnotationPairsTest extends OneNodeTest {
         }
 
         private void note(boolean isCommitted) {
-            List<String> held = CurrentLock.all().stream()
+            List<String> held = HeldByThread.all().stream()
                     .map(Held::lease)
                     .filter(LockLease::isValid)
                     .map(LockLease::key)

@@ -43,7 +43,7 @@ class BalsaLockTest {
     static class Application {
         @Bean
         PlatformTransactionManager transactions() {
-            return new NotedTransactions(() -> CurrentLock.find("transaction").isPresent());
+            return new NotedTransactions(() -> HeldByThread.find("transaction").isPresent());
         }
 
         @Bean

@@ -394,7 +394,8 @@ class NonBlockingLockTest extends OneNodeTest {
     void aMethodStaysOnItsExecutorAndInTheTransactionOfItsCaller() {
         assertThat(work.onExecutor().join()).isSameAs(Thread.currentThread());
         CompletableFuture<Boolean> joined = new TransactionTemplate(new NotedTransactions(() -> true))
-                .execute(status -> work.future(() -> CompletableFuture.completedFuture(CurrentLock.isInTransaction())));
+                .execute(
+                        status -> work.future(() -> CompletableFuture.completedFuture(HeldByThread.isInTransaction())));
         assertThat(joined).succeedsWithin(PATIENCE).isEqualTo(true);
     }
 
@@ -473,7 +474,7 @@ class NonBlockingLockTest extends OneNodeTest {
             ProxyFactory proxies = new ProxyFactory(new Work());
             for (int other : List.of(10, 20)) {
                 DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor((MethodInterceptor) call -> {
-                    seen.add(other + (CurrentLock.all().isEmpty() ? " outside" : " inside"));
+                    seen.add(other + (HeldByThread.all().isEmpty() ? " outside" : " inside"));
                     return call.proceed();
                 });
                 advisor.setOrder(other);

@@ -9,14 +9,14 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Transactions of nothing, which note whether a lock was held when they began and when they were committed. */
-final class NotedTransactions extends AbstractPlatformTransactionManager {
+public final class NotedTransactions extends AbstractPlatformTransactionManager {
     private static final long serialVersionUID = 1L;
 
     final transient List<Boolean> begins = new ArrayList<>();
-    final transient List<Boolean> commits = new ArrayList<>();
+    public final transient List<Boolean> commits = new ArrayList<>();
     private final transient BooleanSupplier isLocked;
 
-    NotedTransactions(BooleanSupplier isLocked) {
+    public NotedTransactions(BooleanSupplier isLocked) {
         this.isLocked = isLocked;
     }
 

@@ -130,7 +130,7 @@ class SeveralKeysTest extends OneNodeTest {
         accounts.each(1, () -> {
             Held nested = accounts.each(List.of(1, 2), () -> {
                 assertThat(CurrentLock.lease().key()).isEqualTo("account-1");
-                return CurrentLock.all().get(0);
+                return HeldByThread.all().get(0);
             });
             assertThat(nested.lease().isValid()).isFalse();
             return null;

@@ -6,7 +6,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Applications that are nodes of one cluster, in memory and with short timeouts. */
-final class TestApplications {
+public final class TestApplications {
     private final List<String> addresses = new ArrayList<>();
 
     private TestApplications(int size) {
@@ -15,17 +15,17 @@ final class TestApplications {
         }
     }
 
-    static TestApplications of(int size) {
+    public static TestApplications of(int size) {
         return new TestApplications(size);
     }
 
     /** The only application of its cluster. */
-    static ApplicationContextRunner single() {
+    public static ApplicationContextRunner single() {
         return of(1).runner(1);
     }
 
     /** Without any property. */
-    static ApplicationContextRunner plain() {
+    public static ApplicationContextRunner plain() {
         return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(BalsaAutoConfiguration.class));
     }
 
@@ -34,12 +34,12 @@ final class TestApplications {
         return addresses.get(number - 1);
     }
 
-    /** @param number from 1 on */
-    ApplicationContextRunner runner(int number) {
+    /** The runner of the application with this number, from 1 on. */
+    public ApplicationContextRunner runner(int number) {
         return plain().withPropertyValues(properties(number));
     }
 
-    String[] properties(int number) {
+    public String[] properties(int number) {
         List<String> properties = new ArrayList<>(List.of(
                 "spring.application.name=shop",
                 "balsa.node-id=n" + number,

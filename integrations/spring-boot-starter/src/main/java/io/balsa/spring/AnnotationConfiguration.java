@@ -1,6 +1,14 @@
 package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.spring.internal.advice.EntityChecks;
+import io.balsa.spring.internal.advice.GuardPostProcessor;
+import io.balsa.spring.internal.advice.LeaderGuard;
+import io.balsa.spring.internal.advice.LockGuard;
+import io.balsa.spring.internal.advice.WorkerAdvice;
+import io.balsa.spring.internal.held.CommitChecks;
+import io.balsa.spring.internal.held.Elections;
+import io.balsa.spring.internal.held.LockedCalls;
 import io.balsa.statemachine.session.Session;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;

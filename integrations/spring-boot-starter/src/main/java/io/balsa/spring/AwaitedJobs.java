@@ -3,6 +3,8 @@ package io.balsa.spring;
 import io.balsa.lock.DistributedLock;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.logging.Log;
+import io.balsa.spring.internal.held.Elections;
+import io.balsa.spring.internal.held.LockedCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.spring.internal.node.AutoMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

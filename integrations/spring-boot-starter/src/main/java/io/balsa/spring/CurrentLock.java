@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
+import io.balsa.spring.internal.held.Held;
+import io.balsa.spring.internal.held.HeldByThread;
 import java.util.List;
 
 /** The lock under which the calling thread runs, because of {@link BalsaLock} or {@link LeaderOnly}. */

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.spring.internal.held.Elections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
+import io.balsa.spring.internal.advice.ReactiveCalls;
+import io.balsa.spring.internal.held.HeldByThread;
 import reactor.core.publisher.Mono;
 
 /**

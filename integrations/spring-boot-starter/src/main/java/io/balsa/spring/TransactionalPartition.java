@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionLostException;
+import io.balsa.spring.internal.held.CallersTransaction;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.shedlock.BalsaShedLockAutoConfiguration;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;

@@ -7,6 +7,8 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockNotAcquiredException;
+import io.balsa.spring.internal.held.HeldByThread;
+import io.balsa.spring.internal.held.LockedCalls;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.spring.internal.held.Elections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.Partition;
+import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.metrics.BalsaMetricsAutoConfiguration;
 import io.balsa.statemachine.session.KeyValue;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -38,7 +38,7 @@ class EmbeddedNodeKeysTest {
 
     @BeforeAll
     static void readTheStarter() throws ReflectiveOperationException {
-        Class<?> ofNode = Class.forName("io.balsa.spring.NodeProperties");
+        Class<?> ofNode = Class.forName("io.balsa.spring.internal.node.NodeProperties");
         addProperties("", BalsaProperties.class);
         addProperties("", ofNode);
         addProperties("network.", Class.forName("io.balsa.spring.discovery.ServiceClientProperties"));

@@ -1,0 +1,74 @@
+package io.balsa.spring.internal.startup;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.origin.PropertySourceOrigin;
+import org.springframework.boot.origin.TextResourceOrigin;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
+
+/** Tells builds and tests from the running application, which alone may open the node's data directory. */
+public final class Launch {
+    private static final ConfigurationPropertyName DATA_DIRECTORY =
+            ConfigurationPropertyName.of("balsa.data-directory");
+    /** The sources of a test's {@code properties}, of {@code @DynamicPropertySource} and of {@code TestPropertyValues}. */
+    private static final Set<String> TEST_SOURCES =
+            Set.of("Inlined Test Properties", "Dynamic Test Properties", "test");
+    /** The files of {@code @PropertySource} and {@code @TestPropertySource} have no origin. Only the name of the source says which they are. */
+    private static final Pattern CLASS_PATH_SOURCE = Pattern.compile("class path resource \\[(.+)]");
+
+    private Launch() {}
+
+    /** Whether Spring's AOT processing runs the application, at build time. */
+    public static boolean isAotProcessing() {
+        return Boolean.getBoolean("spring.aot.processing");
+    }
+
+    /** Whether Spring's test framework is loading a context whose data directory is the application's, not one that the test has set. */
+    public static boolean isTestOnRealData(Environment environment) {
+        if (!StackWalker.getInstance()
+                        .walk(frames -> frames.anyMatch(
+                                frame -> frame.getClassName().startsWith("org.springframework.test.context.cache.")))
+                || !environment.getProperty("balsa.testing.redirect", Boolean.class, true)) {
+            return false;
+        }
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            ConfigurationProperty directory = source.getConfigurationProperty(DATA_DIRECTORY);
+            if (directory != null) {
+                return !isOfTest(source, directory);
+            }
+        }
+        return false;
+    }
+
+    private static boolean isOfTest(ConfigurationPropertySource source, ConfigurationProperty property) {
+        if (property.getOrigin() instanceof PropertySourceOrigin origin
+                && origin.getOrigin() instanceof TextResourceOrigin file) {
+            return isTestResource(file.getResource());
+        }
+        if (!(source.getUnderlyingSource() instanceof PropertySource<?> named)) {
+            return false;
+        }
+        Matcher resource = CLASS_PATH_SOURCE.matcher(named.getName());
+        return resource.matches()
+                ? isTestResource(new ClassPathResource(resource.group(1)))
+                : TEST_SOURCES.contains(named.getName());
+    }
+
+    private static boolean isTestResource(Resource resource) {
+        try {
+            // Where Maven and Gradle put test resources.
+            return resource.getURL().getPath().matches(".*/(test-classes|resources/test)/.*");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.balsa.spring.internal.startup;
+
+/** The application can't start because of its use of Balsa. Spring Boot shows the message and the action that corrects it. */
+public final class StartFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String action;
+
+    /** @param action what to do, in whole sentences */
+    public StartFailure(String message, String action) {
+        this(message, action, null);
+    }
+
+    public StartFailure(String message, String action, Throwable cause) {
+        super(message, cause);
+        this.action = action;
+    }
+
+    public String action() {
+        return action;
+    }
+}

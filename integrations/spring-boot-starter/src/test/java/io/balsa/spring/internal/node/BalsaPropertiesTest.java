@@ -1,0 +1,186 @@
+package io.balsa.spring.internal.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.Credentials;
+import io.balsa.raft.tls.TlsOptions;
+import io.balsa.spring.BalsaProperties;
+import io.balsa.spring.TestApplications;
+import io.balsa.spring.internal.startup.StartFailure;
+import io.balsa.statemachine.node.CoordinationNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.json.JsonParserFactory;
+import org.springframework.core.env.MapPropertySource;
+
+class BalsaPropertiesTest {
+    private static Map<String, String> nodes(Map<String, String> properties) {
+        Map<String, String>[] nodes = newArray();
+        TestApplications.plain()
+                .withPropertyValues(properties.entrySet().stream()
+                        .map(property -> property.getKey() + "=" + property.getValue())
+                        .toArray(String[]::new))
+                .withPropertyValues("balsa.mode=client")
+                .run(context ->
+                        nodes[0] = context.getBean(BalsaProperties.class).nodes());
+        return nodes[0];
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static Map<String, String>[] newArray() {
+        return new Map[1];
+    }
+
+    @Test
+    void nodesAreAMapAListOrOneText() {
+        assertThat(nodes(Map.of("balsa.nodes.n1", "a:1", "balsa.nodes.Node_2", "b:2")))
+                .containsOnly(Map.entry("n1", "a:1"), Map.entry("Node_2", "b:2"));
+        assertThat(nodes(Map.of("balsa.nodes[0]", "a:1", "balsa.nodes[1]", "b:2")))
+                .containsOnly(Map.entry("0", "a:1"), Map.entry("1", "b:2"));
+        assertThat(nodes(Map.of("balsa.nodes", "n1=a:1, n2=b:2")))
+                .containsOnly(Map.entry("n1", "a:1"), Map.entry("n2", "b:2"));
+        assertThat(nodes(Map.of("balsa.nodes", "a:1,b:2"))).containsOnly(Map.entry("0", "a:1"), Map.entry("1", "b:2"));
+    }
+
+    /** As where a container has its own nodes, and the application's file has others. */
+    @Test
+    void oneTextReplacesTheNodesOfTheFile() {
+        TestApplications.plain()
+                .withPropertyValues("balsa.mode=client", "balsa.nodes=a:1")
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addLast(new MapPropertySource(
+                                "file", Map.of("balsa.nodes.n1", "b:1", "balsa.nodes.n2", "b:2"))))
+                .run(context -> assertThat(
+                                context.getBean(BalsaProperties.class).nodes())
+                        .containsOnly(Map.entry("0", "a:1")));
+        TestApplications.plain()
+                .withPropertyValues("balsa.mode=client", "balsa.nodes.n3=a:3")
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addLast(new MapPropertySource("file", Map.of("balsa.nodes", "b:1"))))
+                .run(context -> assertThat(
+                                context.getBean(BalsaProperties.class).nodes())
+                        .containsOnly(Map.entry("n3", "a:3")));
+    }
+
+    private static BalsaProperties bind(Map<String, String> properties) {
+        return new Binder(new MapConfigurationPropertySource(properties)).bindOrCreate("balsa", BalsaProperties.class);
+    }
+
+    @Test
+    void tlsNeedsAllItsFilesAndAClientAtLeastTheAuthority() {
+        assertThat(TlsProperties.of(bind(Map.of()))).isEmpty();
+        assertThat(TlsProperties.of(bind(Map.of("balsa.mode", "client", "balsa.tls.authority", "a.pem"))))
+                .contains(TlsOptions.trusting(Path.of("a.pem")));
+        Map<String, String> all =
+                Map.of("balsa.tls.authority", "a.pem", "balsa.tls.certificate", "c.pem", "balsa.tls.key", "k.pem");
+        assertThat(TlsProperties.of(bind(all)))
+                .contains(TlsOptions.of(Path.of("c.pem"), Path.of("k.pem"), Path.of("a.pem")));
+        for (String missing : all.keySet()) {
+            Map<String, String> half = new HashMap<>(all);
+            half.remove(missing);
+            assertThatThrownBy(() -> TlsProperties.of(bind(half))).isInstanceOf(StartFailure.class);
+        }
+    }
+
+    private static Optional<Credentials> userOf(Map<String, String> properties) {
+        Map<String, String> ofClient = new HashMap<>(properties);
+        ofClient.putIfAbsent("balsa.mode", "client");
+        return UserProperties.of(bind(ofClient));
+    }
+
+    @Test
+    void aClientHasAUserWithAPasswordOrAToken() {
+        assertThat(userOf(Map.of())).isEmpty();
+        assertThat(userOf(Map.of("balsa.user", "shop", "balsa.password", "open sesame", "balsa.token", "")))
+                .contains(Credentials.password("shop", "open sesame"));
+        assertThat(userOf(Map.of("balsa.token", "t-1"))).contains(Credentials.token("t-1"));
+        // The variables for the commands may be set where a node runs.
+        assertThat(userOf(Map.of("balsa.token", "t-1", "balsa.mode", "embedded")))
+                .isEmpty();
+        for (Map<String, String> wrong : List.of(
+                Map.of("balsa.user", "shop"),
+                Map.of("balsa.password", "open sesame"),
+                Map.of("balsa.token", "t-1", "balsa.user", "shop"),
+                Map.of("balsa.token", "sesame".repeat(1_000)))) {
+            assertThatThrownBy(() -> userOf(wrong))
+                    .isInstanceOf(StartFailure.class)
+                    .hasMessageContaining("balsa.")
+                    .hasMessageNotContaining("sesame");
+        }
+    }
+
+    @Test
+    void theTextOfThePropertiesHasNoSecret() {
+        assertThat(bind(Map.of("balsa.user", "shop", "balsa.password", "open sesame", "balsa.token", "sesame")))
+                .asString()
+                .contains("clusterId=balsa")
+                .doesNotContain("sesame");
+    }
+
+    @Test
+    void theLimitOfConnectionsReachesTheNode() {
+        TestApplications.single()
+                .withPropertyValues("balsa.network.max-connections=7")
+                .run(context -> assertThat(context.getBean(CoordinationNode.class)
+                                .status()
+                                .connections()
+                                .orElseThrow()
+                                .max())
+                        .isEqualTo(7));
+    }
+
+    @Test
+    void theDefaultsAreThoseOfTheNode() {
+        BalsaProperties properties =
+                new Binder(new MapConfigurationPropertySource(Map.of())).bindOrCreate("balsa", BalsaProperties.class);
+        RaftOptions options = RaftOptions.DEFAULT;
+        assertThat(properties.network().heartbeatInterval()).isEqualTo(options.heartbeatInterval());
+        assertThat(properties.network().electionTimeout()).isEqualTo(options.electionTimeout());
+        assertThat(properties.raft().electionPriority()).isEqualTo(options.electionPriority());
+        assertThat(properties.raft().maxClockDriftPercent()).isEqualTo(options.maxClockDriftPercent());
+        assertThat(properties.snapshot().logBytes().toBytes())
+                .isEqualTo(options.compaction().maxLogBytes());
+        assertThat(properties.snapshot().maxTransferRate().toBytes()).isEqualTo(options.maxSnapshotBytesPerSecond());
+    }
+
+    @Test
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    void idesKnowEachPropertyWithADescription() throws IOException, URISyntaxException {
+        // The classes of the tests have properties of their own, in a file of the same name.
+        URI classes = BalsaProperties.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI();
+        try (InputStream metadata = classes.resolve("META-INF/spring-configuration-metadata.json")
+                .toURL()
+                .openStream()) {
+            Map<String, Object> all = JsonParserFactory.getJsonParser()
+                    .parseMap(new String(metadata.readAllBytes(), StandardCharsets.UTF_8));
+            assertThat(all)
+                    .extractingByKey("properties")
+                    .asInstanceOf(InstanceOfAssertFactories.list(Map.class))
+                    .hasSizeGreaterThan(20)
+                    .allSatisfy(property -> assertThat(property).containsKeys("name", "type", "description"))
+                    .anySatisfy(property -> assertThat(property)
+                            .containsEntry("name", "balsa.session.ttl")
+                            .containsEntry("defaultValue", "15s"));
+        }
+    }
+}

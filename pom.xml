@@ -625,6 +625,7 @@
               <exclude>io/balsa/simulation/history/TimelinePage.java</exclude>
               <exclude>io/balsa/simulation/history/TransactionModel.java</exclude>
               <exclude>io/balsa/simulation/history/TransactionState.java</exclude>
+              <exclude>io/balsa/spring/internal/**/*.java</exclude>
             </sourceFileExcludes>
             <!-- For the omitted types. Javadoc 17 crashes if it finds records on the source path instead. -->
             <additionalDependencies>
@@ -695,6 +696,11 @@
                   <dependency>
                     <groupId>io.balsa</groupId>
                     <artifactId>balsa-transaction</artifactId>
+                    <version>${project.version}</version>
+                  </dependency>
+                  <dependency>
+                    <groupId>io.balsa</groupId>
+                    <artifactId>balsa-spring-boot-starter</artifactId>
                     <version>${project.version}</version>
                   </dependency>
                 </additionalDependencies>

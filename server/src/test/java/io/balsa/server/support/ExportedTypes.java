@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the API of a commit in the git history: the public top-level types of each package that a published module exports to everyone.
- * A module without a descriptor exports all its packages.
+ * A module without a descriptor exports all its packages, of which those below {@code internal} are not API.
  */
 public final class ExportedTypes {
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+?)(?:/pom\\.xml)?</module>");
@@ -47,8 +47,9 @@ public final class ExportedTypes {
                 .lines()
                 .map(file ->
                         file.substring(prefix.length(), file.lastIndexOf('.')).replace('/', '.'))
-                .filter(type -> !descriptor.isSuccess()
-                        || descriptor.output().contains("exports " + type.substring(0, type.lastIndexOf('.')) + ";"))
+                .filter(type -> descriptor.isSuccess()
+                        ? descriptor.output().contains("exports " + type.substring(0, type.lastIndexOf('.')) + ";")
+                        : !type.contains(".internal."))
                 .toList();
     }
 

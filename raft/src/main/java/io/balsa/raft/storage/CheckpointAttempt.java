@@ -41,7 +41,7 @@ final class CheckpointAttempt {
     void begin() {
         try {
             OptionalLong stated = store.checkpointBytes();
-            maxBytes = Math.max(0, stated.orElseGet(() -> StoreDirectory.sizeOf(directory.store())));
+            maxBytes = Math.max(0, stated.orElseGet(() -> DiskSpace.sizeOf(directory.store())));
             long bytes = stated.isPresent() ? maxBytes : Math.min(problems.insufficientBytes(), maxBytes);
             space.claim(bytes);
             claimedBytes = bytes;

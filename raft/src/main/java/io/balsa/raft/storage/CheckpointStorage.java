@@ -215,7 +215,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
             checkpoints.forEach(checkpoint -> checkpoint.isDone = true);
             deleteUnused();
         }
-        long storeBytes = StoreDirectory.sizeOf(directory.store());
+        long storeBytes = DiskSpace.sizeOf(directory.store());
         checkpointBytes = storeBytes;
         problems.began(storeBytes);
         CheckpointAttempt attempt = new CheckpointAttempt(store, directory, sessions, problems);
@@ -252,7 +252,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     public long work() {
         Path growing = copy;
         if (growing != null) {
-            problems.copied(StoreDirectory.sizeOf(growing));
+            problems.copied(DiskSpace.sizeOf(growing));
         }
         Begun next = begun.get();
         if (next != null && next.metadata() != null) {
@@ -284,7 +284,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                     throw new InterruptedIOException("the node stops");
                 }
             });
-            checkpointBytes = StoreDirectory.sizeOf(attempt.files());
+            checkpointBytes = DiskSpace.sizeOf(attempt.files());
             add(new Checkpoint(attempt, manifest, metadata));
         } catch (Exception | Error failure) {
             attempt.discard();
@@ -512,7 +512,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public void deleteOlder() {
         markers.deleteOlder();
-        markedStoreBytes = StoreDirectory.sizeOf(directory.store());
+        markedStoreBytes = DiskSpace.sizeOf(directory.store());
         deleteUnused();
     }
 

@@ -11,7 +11,6 @@ import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -22,10 +21,6 @@ import java.util.stream.Stream;
 
 /** Creates the data directory of a node whose cluster does not begin empty, but with a given state. */
 public final class DirectoryOfNewCluster {
-    /** Writes the state. */
-    public interface State {
-        void writeTo(OutputStream output) throws IOException;
-    }
 
     private DirectoryOfNewCluster() {}
 
@@ -59,7 +54,7 @@ public final class DirectoryOfNewCluster {
             NodeId nodeId,
             SnapshotMetadata metadata,
             EncryptionKeys keys,
-            State state) {
+            SnapshotEncoder.State state) {
         create(
                 directory,
                 clusterId,
@@ -81,7 +76,7 @@ public final class DirectoryOfNewCluster {
             NodeId nodeId,
             SnapshotMetadata metadata,
             EncryptionKeys keys,
-            State state,
+            SnapshotEncoder.State state,
             Map<NodeId, byte[]> storeIds) {
         create(directory, clusterId, nodeId, metadata, keys, state, storeIds, true);
     }
@@ -93,7 +88,7 @@ public final class DirectoryOfNewCluster {
             NodeId nodeId,
             SnapshotMetadata metadata,
             EncryptionKeys keys,
-            State state) {
+            SnapshotEncoder.State state) {
         byte[] storeId = DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES);
         create(directory, clusterId, nodeId, metadata, keys, state, Map.of(nodeId, storeId), false);
     }
@@ -104,7 +99,7 @@ public final class DirectoryOfNewCluster {
             NodeId nodeId,
             SnapshotMetadata metadata,
             EncryptionKeys keys,
-            State state,
+            SnapshotEncoder.State state,
             Map<NodeId, byte[]> storeIds,
             boolean hasOwnLog) {
         requireEmpty(directory);

@@ -290,7 +290,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     private boolean isImported() {
-        return formerGroup.filter(ImportedStore.OWNER::equals).isPresent();
+        return formerGroup.filter(FormerLog.IMPORTED::equals).isPresent();
     }
 
     private void openStore() {

@@ -1,7 +1,13 @@
 package io.balsa.raft.storage;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -80,5 +86,22 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
                     + " bytes, the log and the store need " + reserve + ", and the disk has "
                     + Math.max(0, usable + sizeBytes - missingBytes) + spare.remedy());
         }
+    }
+
+    /** The sizes of the files below a directory that may be changing, without unreadable ones and symbolic links. */
+    static Map<Path, Long> fileSizes(Path directory) {
+        Map<Path, Long> sizes = new TreeMap<>();
+        for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+            if (Files.isRegularFile(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
+                sizes.put(file.toPath(), file.length());
+            } else if (Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
+                sizes.putAll(fileSizes(file.toPath()));
+            }
+        }
+        return sizes;
+    }
+
+    static long sizeOf(Path directory) {
+        return fileSizes(directory).values().stream().mapToLong(size -> size).sum();
     }
 }

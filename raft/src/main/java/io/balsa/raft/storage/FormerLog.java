@@ -35,6 +35,9 @@ import java.util.function.Consumer;
  * <p>A state in memory has no owner. The snapshot of a state on disk is at most a marker, since its files are in their place.
  */
 public final class FormerLog {
+    /** The owner of an imported store. That of a group's store has a slash. */
+    static final String IMPORTED = "imported";
+
     private static final byte[] MAGIC =
             ByteBuffer.allocate(Long.BYTES).putLong(0x42616c7361_47656eL).array();
     private static final int VERSION = 1;
@@ -252,7 +255,7 @@ public final class FormerLog {
                 String storeOwner,
                 long snapshotIndex,
                 long lastIndex,
-                DirectoryOfNewCluster.State snapshot)
+                SnapshotEncoder.State snapshot)
                 throws IOException {
             output = new DataOutputStream(new BufferedOutputStream(target));
             output.write(MAGIC);
@@ -275,7 +278,11 @@ public final class FormerLog {
             output.write(entry.payload());
         }
 
-        /** @param first the entry after which the log of the new generation begins */
+        /**
+         * Completes the snapshot.
+         *
+         * @param first the entry after which the log of the new generation begins
+         */
         void finish(SnapshotMetadata first) throws IOException {
             add(new LogEntry(first.index(), first.term(), EntryType.NO_OP, first.timeMillis(), new byte[0]));
             output.writeLong(0);

@@ -20,7 +20,7 @@ public final class ImportedState {
      * @param state writes a snapshot that the member's state machine can restore
      */
     public static void createMember(
-            DirectoryOfNewCluster.State state,
+            SnapshotEncoder.State state,
             Path target,
             String clusterId,
             NodeId id,

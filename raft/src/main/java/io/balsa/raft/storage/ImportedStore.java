@@ -13,11 +13,9 @@ import java.util.TreeMap;
 
 /** An application's closed database, with which a new group begins. It counts as a former group whose log is empty. */
 public final class ImportedStore implements FormerGroup {
-    /** Its owner in a {@link FormerLog}. That of a group has a slash. */
-    static final String OWNER = "imported";
-
     /** There was no entry, so this is the lowest possible one. */
-    static final SnapshotMetadata NO_ENTRY = new SnapshotMetadata(1, 1, 0, Configuration.of(List.of(NodeId.of(OWNER))));
+    static final SnapshotMetadata NO_ENTRY =
+            new SnapshotMetadata(1, 1, 0, Configuration.of(List.of(NodeId.of(FormerLog.IMPORTED))));
 
     private final Path source;
     private final Map<Path, List<Long>> files;
@@ -61,7 +59,7 @@ public final class ImportedStore implements FormerGroup {
 
     private Map<Path, List<Long>> sizesAndTimes() {
         Map<Path, List<Long>> found = new TreeMap<>();
-        StoreDirectory.fileSizes(source)
+        DiskSpace.fileSizes(source)
                 .forEach((file, size) ->
                         found.put(file, List.of(size, file.toFile().lastModified())));
         return found;
@@ -78,6 +76,6 @@ public final class ImportedStore implements FormerGroup {
         if (!files.equals(sizesAndTimes())) {
             throw new IOException(source + " has changed during the copy; close the database, and import it again");
         }
-        new FormerLog.Writer(snapshot, OWNER, 0, 0, InputStream.nullInputStream()).finish(first);
+        new FormerLog.Writer(snapshot, FormerLog.IMPORTED, 0, 0, InputStream.nullInputStream()).finish(first);
     }
 }

@@ -45,7 +45,11 @@ record KeyUses(List<Use> uses) {
         return new KeyUses(List.of(new Use(keys.current().map(EncryptionKey::id).orElse(NONE), Use.OPEN)));
     }
 
-    /** @throws IllegalArgumentException if the text is malformed */
+    /**
+     * Parses the text form.
+     *
+     * @throws IllegalArgumentException if the text is malformed
+     */
     static KeyUses decode(String text) {
         return new KeyUses(Arrays.stream(text.split(",")).map(Use::decode).toList());
     }

@@ -165,7 +165,7 @@ public final class ReplacedReplicas {
     }
 
     private static String remedyIn(Path host) {
-        long bytes = StoreDirectory.sizeOf(host.resolve("replaced"));
+        long bytes = DiskSpace.sizeOf(host.resolve("replaced"));
         return bytes == 0
                 ? ""
                 : ". Earlier restores keep " + bytes + " bytes in replaced/ of " + host
@@ -219,7 +219,7 @@ public final class ReplacedReplicas {
                 .listFiles((parent, name) -> GroupLayout.groupOf(name).isPresent());
         Path store = GroupLayout.storeOf(kept == null || kept.length == 0 ? source : kept[0].toPath())
                 .store();
-        return StoreDirectory.sizeOf(source) - StoreDirectory.sizeOf(store.getParent()) + StoreDirectory.sizeOf(store);
+        return DiskSpace.sizeOf(source) - DiskSpace.sizeOf(store.getParent()) + DiskSpace.sizeOf(store);
     }
 
     private synchronized boolean deleteSpare(String group, long usableBytes) {
@@ -254,7 +254,7 @@ public final class ReplacedReplicas {
     private static long diskUsageOf(List<Path> copies) throws IOException {
         Map<Object, Long> sizes = new HashMap<>();
         for (Path copy : copies) {
-            for (Map.Entry<Path, Long> file : StoreDirectory.fileSizes(copy).entrySet()) {
+            for (Map.Entry<Path, Long> file : DiskSpace.fileSizes(copy).entrySet()) {
                 sizes.put(PlatformFiles.identityOf(file.getKey()), file.getValue());
             }
         }

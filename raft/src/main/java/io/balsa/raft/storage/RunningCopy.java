@@ -131,7 +131,7 @@ final class RunningCopy {
     }
 
     private synchronized boolean isGrowing() {
-        long bytes = StoreDirectory.sizeOf(files);
+        long bytes = DiskSpace.sizeOf(files);
         if (bytes != seenBytes) {
             seenBytes = bytes;
             grownNanos = System.nanoTime();
@@ -149,10 +149,10 @@ final class RunningCopy {
 
     /** The space that the complete checkpoint takes. Hard links take none. Reflinks and sparse files show only in the disk's free space. */
     long takenBytes(Path store) {
-        Set<Object> stored = StoreDirectory.fileSizes(store).keySet().stream()
+        Set<Object> stored = DiskSpace.fileSizes(store).keySet().stream()
                 .map(RunningCopy::identityOf)
                 .collect(Collectors.toSet());
-        long unlinked = StoreDirectory.fileSizes(files).entrySet().stream()
+        long unlinked = DiskSpace.fileSizes(files).entrySet().stream()
                 .filter(file -> !stored.contains(identityOf(file.getKey())))
                 .mapToLong(Map.Entry::getValue)
                 .sum();

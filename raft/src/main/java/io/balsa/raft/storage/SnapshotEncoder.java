@@ -10,6 +10,11 @@ import java.util.Objects;
 
 /** Writes a state as a snapshot of {@link SnapshotFormat}, block by block. */
 public final class SnapshotEncoder extends OutputStream {
+    /** Writes the state of a snapshot. */
+    public interface State {
+        void writeTo(OutputStream output) throws IOException;
+    }
+
     private final SnapshotMetadata metadata;
     private final OutputStream target;
     private final SnapshotChecksum checksum = new SnapshotChecksum();

@@ -3,16 +3,12 @@ package io.balsa.raft.storage;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -208,23 +204,6 @@ public final class StoreDirectory {
                 Files.delete(paths.get(i));
             }
         }
-    }
-
-    /** The sizes of the files below a directory that may be changing. What can't be read is left out, and so are symbolic links. */
-    static Map<Path, Long> fileSizes(Path directory) {
-        Map<Path, Long> sizes = new TreeMap<>();
-        for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
-            if (Files.isRegularFile(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
-                sizes.put(file.toPath(), file.length());
-            } else if (Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
-                sizes.putAll(fileSizes(file.toPath()));
-            }
-        }
-        return sizes;
-    }
-
-    static long sizeOf(Path directory) {
-        return fileSizes(directory).values().stream().mapToLong(size -> size).sum();
     }
 
     /** A directory and everything below it, parents first. */

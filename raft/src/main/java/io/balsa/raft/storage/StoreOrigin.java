@@ -82,7 +82,7 @@ enum StoreOrigin {
     /** Also syncs the files, so that a power cut does not look like an operator's copy. */
     private static byte[] checksum(StoreDirectory directory) throws IOException {
         Path store = directory.store().toRealPath();
-        if (StoreDirectory.sizeOf(store) > MAX_EMPTY_BYTES) {
+        if (DiskSpace.sizeOf(store) > MAX_EMPTY_BYTES) {
             return NONE;
         }
         CRC32C checksum = new CRC32C();
@@ -106,7 +106,7 @@ enum StoreOrigin {
      */
     static void setAside(StoreDirectory directory) throws IOException {
         Path store = directory.store();
-        int number = StoreDirectory.sizeOf(store) > MAX_EMPTY_BYTES ? 1 : 0;
+        int number = DiskSpace.sizeOf(store) > MAX_EMPTY_BYTES ? 1 : 0;
         while (number > 0 && Files.exists(aside(store, number))) {
             number++;
         }

@@ -80,7 +80,7 @@ class CheckpointStorageTest {
 
         private long usableBytes() {
             return DISK_BYTES
-                    - StoreDirectory.fileSizes(root).entrySet().stream()
+                    - DiskSpace.fileSizes(root).entrySet().stream()
                             .filter(file -> !file.getKey().endsWith("link"))
                             .mapToLong(file -> file.getValue())
                             .sum();
@@ -234,7 +234,7 @@ class CheckpointStorageTest {
                     follower.receive(source);
                 } catch (Crash crash) {
                     crashes++;
-                    assertThat(StoreDirectory.fileSizes(follower.root).keySet())
+                    assertThat(DiskSpace.fileSizes(follower.root).keySet())
                             .as("the former store at step %d", step)
                             .filteredOn(file -> file.endsWith("store/position") || file.endsWith("replaced/position"))
                             .anyMatch(file -> !Files.exists(file.resolveSibling(kind)));

@@ -53,7 +53,7 @@ class ReplacedReplicasTest {
 
     private long measureSpace() {
         beforeCopy.run();
-        return usableBytes - (copiesTakeSpace ? StoreDirectory.sizeOf(host.resolve("replaced")) : 0);
+        return usableBytes - (copiesTakeSpace ? DiskSpace.sizeOf(host.resolve("replaced")) : 0);
     }
 
     @AfterEach
@@ -172,7 +172,7 @@ class ReplacedReplicasTest {
         copiesTakeSpace = true;
         Path copies = host.resolve("replaced/group-a");
         replaced.pin(copies.resolve(source));
-        long missingBytes = (long) (missingCopies * StoreDirectory.sizeOf(copies.resolve("latest")));
+        long missingBytes = (long) (missingCopies * DiskSpace.sizeOf(copies.resolve("latest")));
         replaced.spareOf("a", () -> serves).free(measureSpace() + missingBytes);
         assertThat(copies.toFile().list()).containsExactlyInAnyOrder(left.split(" ", -1));
     }
@@ -182,7 +182,7 @@ class ReplacedReplicasTest {
         replace("used served");
         Path earlier = host.resolve("replaced/group-a/earlier");
         Path table = Files.write(earlier.resolve("table"), new byte[1000]);
-        long bytes = StoreDirectory.sizeOf(earlier);
+        long bytes = DiskSpace.sizeOf(earlier);
         Files.createLink(earlier.resolve("table-of-checkpoint"), table);
         SpareCopies spare = replaced.spareOf("a", () -> true);
 

@@ -17,6 +17,7 @@ import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.ImportedStore;
 import io.balsa.raft.storage.ReplacedReplicas;
+import io.balsa.raft.storage.SnapshotEncoder;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -222,7 +223,7 @@ final class NewCluster {
         }
     }
 
-    private void create(SnapshotMetadata first, GroupDefinition definition, DirectoryOfNewCluster.State state) {
+    private void create(SnapshotMetadata first, GroupDefinition definition, SnapshotEncoder.State state) {
         try {
             if (group.isEmpty()) {
                 DirectoryOfNewCluster.create(

@@ -79,7 +79,7 @@ public final class BootstrapPromises {
         return directory.map(path -> fileIn(path, group));
     }
 
-    static Path fileIn(Path directory, String group) {
+    public static Path fileIn(Path directory, String group) {
         return PortableNames.resolve(directory, "bootstrap-", group, ".hosts");
     }
 }

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  * magic 8 "BalsaChk" | header of a snapshot | checkpoint
  * </pre>
  */
-final class CheckpointBackup {
+public final class CheckpointBackup {
     private static final byte[] MAGIC =
             ByteBuffer.allocate(Long.BYTES).putLong(0x42616c7361_43686bL).array();
     private static final int CHUNK_BYTES = 256 << 10;
@@ -36,7 +36,7 @@ final class CheckpointBackup {
     }
 
     /** Writes what a server sends as a snapshot. Verifies each file of a checkpoint, which the server does not. */
-    static void copy(InputStream sent, OutputStream snapshot) throws IOException, DamagedRecordException {
+    public static void copy(InputStream sent, OutputStream snapshot) throws IOException, DamagedRecordException {
         BufferedInputStream input = new BufferedInputStream(sent);
         if (!FormerLog.startsWith(input, MAGIC)) {
             input.transferTo(snapshot);
@@ -68,14 +68,14 @@ final class CheckpointBackup {
     }
 
     /** The number of files in the checkpoint at which a stream begins. */
-    static long countFiles(InputStream state) throws IOException {
+    public static long countFiles(InputStream state) throws IOException {
         return CheckpointManifest.read(state).items().stream()
                 .filter(item -> !item.isDirectory())
                 .count();
     }
 
     /** Reads the state to its end. The files arrive as if a leader had sent them. */
-    static void unpack(InputStream state, StoreDirectory store, SnapshotMetadata first) throws IOException {
+    public static void unpack(InputStream state, StoreDirectory store, SnapshotMetadata first) throws IOException {
         CheckpointManifest manifest = CheckpointManifest.read(state);
         store.recover(0);
         try (CheckpointReceiving files = new CheckpointReceiving(store, manifest.describe(first), sessions -> {})) {

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * The snapshots of a state on disk. A local snapshot is only a marker in an ordinary storage. It says that the store is durable up
  * to its index, or that a received checkpoint of that index is. What is sent and received are checkpoints. Thread-safe.
  */
-final class CheckpointStorage implements SnapshotStorage, Checkpoints {
+public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     /** The start of a marker; the sessions of the group follow. */
     private static final byte[] MARKER = {-1, -1, -1, -1};
 
@@ -470,7 +470,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     }
 
     /** Skips the start of a marker. Returns false, and consumes nothing, if the snapshot begins otherwise. */
-    static boolean skipMarker(BufferedInputStream snapshot) throws IOException {
+    public static boolean skipMarker(BufferedInputStream snapshot) throws IOException {
         boolean isMarker = FormerLog.startsWith(snapshot, MARKER);
         if (isMarker) {
             snapshot.skipNBytes(MARKER.length);

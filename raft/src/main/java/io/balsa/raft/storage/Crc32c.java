@@ -5,17 +5,17 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /** Computes the checksum of small files and headers. */
-final class Crc32c {
+public final class Crc32c {
     private Crc32c() {}
 
-    static int of(byte[] bytes, int offset, int length) {
+    public static int of(byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();
     }
 
     /** The checksum of a text in UTF-8, as 8 hexadecimal digits. */
-    static String hexOf(String text) {
+    public static String hexOf(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return HexFormat.of().toHexDigits(of(bytes, 0, bytes.length));
     }

@@ -17,39 +17,39 @@ import javax.crypto.spec.SecretKeySpec;
  * @param place the directory or the backup, for messages
  * @param isBackup whether the place is a backup
  */
-record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean isBackup) {
+public record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean isBackup) {
     static final int NONCE_BYTES = 12;
     static final int TAG_BYTES = 16;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** For a data directory. */
-    DataEncryption(EncryptionKeys keys, String clusterId, Path directory) {
+    public DataEncryption(EncryptionKeys keys, String clusterId, Path directory) {
         this(keys, clusterId, directory, false);
     }
 
     /** For a backup. Any cluster can be made from it, so the keys do not depend on a cluster. */
-    static DataEncryption ofBackup(EncryptionKeys keys, Path file) {
+    public static DataEncryption ofBackup(EncryptionKeys keys, Path file) {
         return new DataEncryption(keys, "", file, true);
     }
 
     /** Data that is not encrypted. */
-    static DataEncryption none(Path directory) {
+    public static DataEncryption none(Path directory) {
         return new DataEncryption(EncryptionKeys.NONE, "", directory);
     }
 
     /** Whether new data is encrypted. */
-    boolean encrypts() {
+    public boolean encrypts() {
         return keys.current().isPresent();
     }
 
     /** Whether the key with this id was given. */
-    boolean hasKey(String id) {
+    public boolean hasKey(String id) {
         return keys.find(id).isPresent();
     }
 
     /** The key that encrypts new data. */
-    Optional<EncryptionKey> current() {
+    public Optional<EncryptionKey> current() {
         return keys.current();
     }
 
@@ -68,7 +68,7 @@ record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean
                 .derive(purpose, salt, clusterId);
     }
 
-    static byte[] random(int bytes) {
+    public static byte[] random(int bytes) {
         byte[] random = new byte[bytes];
         RANDOM.nextBytes(random);
         return random;
@@ -92,7 +92,7 @@ record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean
     }
 
     /** Says that files need a key that was not given. */
-    static String keyIsMissing(Path directory, String id) {
+    public static String keyIsMissing(Path directory, String id) {
         return "data directory " + directory + " has data that is encrypted with the key with the id " + id
                 + ", which was not given; nothing was changed";
     }

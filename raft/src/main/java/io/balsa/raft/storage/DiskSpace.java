@@ -18,12 +18,12 @@ import java.util.function.LongSupplier;
  * @param claimedBytes the space of the copies that are being written
  * @param spare what gives way before a checkpoint fails
  */
-record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes, SpareCopies spare) {
+public record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes, SpareCopies spare) {
     private static final long MAX_RESERVE_BYTES = 1 << 30;
     private static final String NO_SPACE = "not enough disk space";
     private static final AtomicLong CLAIMED_IN_PROCESS = new AtomicLong();
 
-    static DiskSpace of(Path directory) {
+    public static DiskSpace of(Path directory) {
         return new DiskSpace(
                 () -> directory.toFile().getTotalSpace(),
                 () -> directory.toFile().getUsableSpace(),
@@ -31,12 +31,12 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
                 SpareCopies.NONE);
     }
 
-    DiskSpace with(SpareCopies copies) {
+    public DiskSpace with(SpareCopies copies) {
         return new DiskSpace(totalBytes, usableBytes, claimedBytes, copies);
     }
 
     /** The usable bytes that a copy of this size needs. */
-    long neededFor(long sizeBytes) {
+    public long neededFor(long sizeBytes) {
         return sizeBytes + Math.min(reserveBytes(), sizeBytes);
     }
 
@@ -45,7 +45,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
     }
 
     /** Whether this class, the operating system or SQLite has reported a lack of space. Java has no exception type for that. */
-    static boolean isShortage(Throwable failure) {
+    public static boolean isShortage(Throwable failure) {
         String text = failure + " " + failure.getCause();
         return text.contains(NO_SPACE)
                 || text.contains("No space left")
@@ -55,7 +55,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
     }
 
     /** Claims the space for a copy until {@link #release}, or fails unless it fits beside the other claims. */
-    void claim(long bytes) throws IOException {
+    public void claim(long bytes) throws IOException {
         long withOthers = claimedBytes.addAndGet(bytes);
         try {
             require(bytes, bytes == 0 ? 0 : withOthers);
@@ -66,7 +66,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
         }
     }
 
-    void release(long bytes) {
+    public void release(long bytes) {
         claimedBytes.addAndGet(-bytes);
     }
 
@@ -75,7 +75,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
      *
      * @param missingBytes how many of its bytes are not on the disk yet
      */
-    void require(long sizeBytes, long missingBytes) throws IOException {
+    public void require(long sizeBytes, long missingBytes) throws IOException {
         long usable = usableBytes.getAsLong();
         long reserve = Math.min(reserveBytes(), sizeBytes);
         if (usable - missingBytes < reserve && spare.free(missingBytes + reserve)) {
@@ -89,7 +89,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
     }
 
     /** The sizes of the files below a directory that may be changing, without unreadable ones and symbolic links. */
-    static Map<Path, Long> fileSizes(Path directory) {
+    public static Map<Path, Long> fileSizes(Path directory) {
         Map<Path, Long> sizes = new TreeMap<>();
         for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
             if (Files.isRegularFile(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
@@ -101,7 +101,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
         return sizes;
     }
 
-    static long sizeOf(Path directory) {
+    public static long sizeOf(Path directory) {
         return fileSizes(directory).values().stream().mapToLong(size -> size).sum();
     }
 }

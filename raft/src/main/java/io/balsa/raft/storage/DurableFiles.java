@@ -15,13 +15,13 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Makes file names and small files durable, and words the errors of writing. */
-final class DurableFiles {
+public final class DurableFiles {
     private static final long NEARLY_FULL_BYTES = 1 << 20;
 
     private DurableFiles() {}
 
     /** See {@link PlatformFiles#forceDirectory}. */
-    static void forceDirectory(Path directory) throws IOException {
+    public static void forceDirectory(Path directory) throws IOException {
         PlatformFiles.forceDirectory(directory);
     }
 
@@ -30,7 +30,7 @@ final class DurableFiles {
      * renamed a file without syncing the directory. The next process reads that file, so a later power cut must not remove
      * it.
      */
-    static void createDirectories(Path directory) throws IOException {
+    public static void createDirectories(Path directory) throws IOException {
         createDirectories(directory, PrivateFiles.forDirectories(directory));
     }
 
@@ -49,7 +49,7 @@ final class DurableFiles {
     }
 
     /** Closes a file after a failure, which gets a further failure as a suppressed one. */
-    static void closeAfter(Exception failure, Closeable channel) {
+    public static void closeAfter(Exception failure, Closeable channel) {
         try {
             if (channel != null) {
                 channel.close();
@@ -60,7 +60,7 @@ final class DurableFiles {
     }
 
     /** Replaces a file atomically and durably. After a crash it has the old or the new content. */
-    static void replace(Path file, byte[] content, Syncer syncer) throws IOException {
+    public static void replace(Path file, byte[] content, Syncer syncer) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = PrivateFiles.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -71,7 +71,7 @@ final class DurableFiles {
         syncer.forceDirectory(file.toAbsolutePath().getParent());
     }
 
-    static void writeFully(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
+    public static void writeFully(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
         RunningCopy.awaitSpace();
         long at = position;
         while (bytes.hasRemaining()) {
@@ -84,14 +84,14 @@ final class DurableFiles {
      *
      * @param what the action, such as "append to"
      */
-    static StorageException writeFailure(String what, Path file, Throwable cause) {
+    public static StorageException writeFailure(String what, Path file, Throwable cause) {
         if (isDiskFull(file, cause)) {
             return new DiskFullException("cannot " + what + " " + file + ": disk full", cause);
         }
         return new StorageException("cannot " + what + " " + file + ": " + cause.getMessage(), cause);
     }
 
-    static boolean isDiskFull(Path file, Throwable cause) {
+    public static boolean isDiskFull(Path file, Throwable cause) {
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         if (message.contains("no space left")
                 || message.contains("not enough space on the disk")
@@ -113,7 +113,7 @@ final class DurableFiles {
     }
 
     /** Copies a file, or a directory with its content, durably. */
-    static void copy(Path from, Path to) throws IOException {
+    public static void copy(Path from, Path to) throws IOException {
         if (Files.isDirectory(from)) {
             PrivateFiles.createDirectories(to);
             try (Stream<Path> files = Files.list(from)) {

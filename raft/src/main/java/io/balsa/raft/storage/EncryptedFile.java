@@ -25,9 +25,9 @@ import javax.crypto.spec.SecretKeySpec;
  * the number of the block. So blocks can't be exchanged. A block that is written again gets a new random nonce. The CRC32C tells damage
  * from a wrong key. Used by one thread.
  */
-final class EncryptedFile {
+public final class EncryptedFile {
     static final int HEADER_BYTES = 32;
-    static final int BLOCK_BYTES = 64 << 10;
+    public static final int BLOCK_BYTES = 64 << 10;
     static final int BLOCK_OVERHEAD_BYTES = DataEncryption.NONCE_BYTES + DataEncryption.TAG_BYTES + 4;
 
     private static final int MAGIC = 0x4253_4E45; // "BSNE"
@@ -68,7 +68,7 @@ final class EncryptedFile {
      * @throws SnapshotDamagedException if the header is damaged or of a newer version
      * @throws StorageException if its key is missing
      */
-    static Optional<EncryptedFile> open(FileChannel channel, DataEncryption encryption) throws IOException {
+    public static Optional<EncryptedFile> open(FileChannel channel, DataEncryption encryption) throws IOException {
         Optional<byte[]> header = header(channel);
         if (header.isPresent() && ByteBuffer.wrap(header.get()).getShort(CONTENT_OFFSET) != contentOf(encryption)) {
             throw new SnapshotDamagedException(encryption.isBackup() ? "it is not a backup" : "it is not a snapshot");
@@ -87,14 +87,14 @@ final class EncryptedFile {
     }
 
     /** Whether a file is an encrypted backup. */
-    static boolean isBackup(FileChannel channel) throws IOException {
+    public static boolean isBackup(FileChannel channel) throws IOException {
         return header(channel)
                 .filter(bytes -> ByteBuffer.wrap(bytes).getShort(CONTENT_OFFSET) == 1)
                 .isPresent();
     }
 
     /** The id of the key that a file needs. Empty if the file is not encrypted. */
-    static Optional<String> keyOf(FileChannel channel) throws IOException {
+    public static Optional<String> keyOf(FileChannel channel) throws IOException {
         return header(channel).map(bytes -> DataEncryption.idOf(bytes, KEY_OFFSET));
     }
 
@@ -119,7 +119,7 @@ final class EncryptedFile {
     }
 
     /** The length of the plaintext in a file of this length. */
-    static long plainBytes(long fileBytes) {
+    public static long plainBytes(long fileBytes) {
         long blocks = Math.max(0, fileBytes - HEADER_BYTES);
         long whole = blocks / (BLOCK_BYTES + BLOCK_OVERHEAD_BYTES);
         long rest = blocks % (BLOCK_BYTES + BLOCK_OVERHEAD_BYTES);
@@ -153,7 +153,7 @@ final class EncryptedFile {
      * @return the length of the block
      * @throws SnapshotDamagedException if it is damaged
      */
-    int read(FileChannel channel, long block, byte[] plain) throws IOException {
+    public int read(FileChannel channel, long block, byte[] plain) throws IOException {
         int end = readStored(channel, block, stored);
         try {
             byte[] nonce = Arrays.copyOf(stored, DataEncryption.NONCE_BYTES);
@@ -170,7 +170,7 @@ final class EncryptedFile {
      *
      * @throws SnapshotDamagedException if one is damaged; the message has its position
      */
-    static void check(FileChannel channel) throws IOException {
+    public static void check(FileChannel channel) throws IOException {
         byte[] block = new byte[BLOCK_BYTES + BLOCK_OVERHEAD_BYTES];
         for (long number = 0; positionOf(number) < channel.size(); number++) {
             readStored(channel, number, block);

@@ -14,7 +14,7 @@ import java.util.Optional;
  * A log whose commands are encrypted by {@link EntryCipher} before another log stores them. That log has its usual records, checksums and
  * recovery, and can be checked without a key. Entries that were stored before the encryption began can still be read.
  */
-final class EncryptedLogStorage implements LogStorage, HasSegments {
+public final class EncryptedLogStorage implements LogStorage, HasSegments {
     /** Entries are encrypted together up to this size. The log stores an append of this size as one record. */
     private static final int BATCH_BYTES = SegmentedLogStorage.SPLIT_BYTES;
 
@@ -31,7 +31,7 @@ final class EncryptedLogStorage implements LogStorage, HasSegments {
      * @param options of the log without encryption
      * @param onShortened called when entries at the beginning were deleted
      */
-    EncryptedLogStorage(LogStorage log, DataEncryption encryption, LogOptions options, Runnable onShortened) {
+    public EncryptedLogStorage(LogStorage log, DataEncryption encryption, LogOptions options, Runnable onShortened) {
         this.log = log;
         this.cipher = new EntryCipher(encryption);
         this.options = options;

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 
 /** Appends to an {@link EncryptedFile}. Used by one thread. */
-final class EncryptedOutput extends OutputStream {
+public final class EncryptedOutput extends OutputStream {
     private final FileChannel channel;
     private final EncryptedFile file;
     private final byte[] block = new byte[EncryptedFile.BLOCK_BYTES];
@@ -22,7 +22,7 @@ final class EncryptedOutput extends OutputStream {
      * @param channel open for writing; to continue a file, also for reading
      * @param position where to continue; the rest of the file is deleted
      */
-    EncryptedOutput(FileChannel channel, long position, DataEncryption encryption) throws IOException {
+    public EncryptedOutput(FileChannel channel, long position, DataEncryption encryption) throws IOException {
         this.channel = channel;
         if (position == 0) {
             channel.truncate(0);

@@ -40,7 +40,7 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>Members and empty entries are not encrypted. Decrypting is thread-safe; one thread encrypts.
  */
-final class EntryCipher {
+public final class EntryCipher {
     private static final String PURPOSE = "balsa log 1";
     private static final int RUN_BYTES = 12;
     private static final int NAME_BYTES = EncryptionKey.ID_BYTES + RUN_BYTES;
@@ -50,10 +50,10 @@ final class EntryCipher {
     private static final int INDEX_OFFSET = 12;
 
     /** How much larger the payload of an entry is when it is encrypted alone. */
-    static final int OVERHEAD_BYTES = HEADER_BYTES + EntryBytes.OVERHEAD_BYTES + DataEncryption.TAG_BYTES;
+    public static final int OVERHEAD_BYTES = HEADER_BYTES + EntryBytes.OVERHEAD_BYTES + DataEncryption.TAG_BYTES;
 
     /** How much more room an entry takes at most, when it is encrypted with others. */
-    static final int OVERHEAD_IN_BATCH_BYTES = EntryBytes.OVERHEAD_BYTES + REFERENCE_BYTES;
+    public static final int OVERHEAD_IN_BATCH_BYTES = EntryBytes.OVERHEAD_BYTES + REFERENCE_BYTES;
 
     private static final int INITIAL_BUFFER_BYTES = 64 << 10;
 
@@ -78,7 +78,7 @@ final class EntryCipher {
     private long number;
 
     /** Begins a run. */
-    EntryCipher(DataEncryption encryption) {
+    public EntryCipher(DataEncryption encryption) {
         this.encryption = encryption;
         if (encryption.encrypts()) {
             String id = encryption.current().orElseThrow().id();
@@ -95,7 +95,7 @@ final class EntryCipher {
         }
     }
 
-    static boolean isEncrypted(LogEntry entry) {
+    public static boolean isEncrypted(LogEntry entry) {
         return entry.type() == EntryType.NO_OP && entry.payload().length > 0;
     }
 
@@ -104,7 +104,7 @@ final class EntryCipher {
      *
      * @return the entries as they are stored
      */
-    List<LogEntry> encrypt(List<LogEntry> batch) {
+    public List<LogEntry> encrypt(List<LogEntry> batch) {
         Entries entries = Entries.copyOf(batch);
         Entries secret = key == null ? Entries.copyOf(List.of()) : secretOf(entries);
         if (secret.isEmpty()) {
@@ -195,7 +195,7 @@ final class EntryCipher {
      * @param log returns another entry as it is stored
      * @throws StorageException if a key is missing, or an entry does not belong here
      */
-    List<LogEntry> decrypt(List<LogEntry> stored, LongFunction<LogEntry> log) {
+    public List<LogEntry> decrypt(List<LogEntry> stored, LongFunction<LogEntry> log) {
         List<LogEntry> entries = new ArrayList<>(stored.size());
         Batch batch = null;
         for (LogEntry entry : stored) {

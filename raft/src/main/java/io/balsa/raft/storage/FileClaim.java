@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * in. For the same reason nothing else may open the file while it is claimed. {@link FileChannel#tryLock()} alone notices the
  * first claim only when the second channel is open.
  */
-final class FileClaim implements Closeable {
+public final class FileClaim implements Closeable {
     /**
      * The system properties with this prefix and a file's identity are the claims of this JVM. A static field would not
      * suffice, because an application server may load this class more than once.
@@ -42,7 +42,7 @@ final class FileClaim implements Closeable {
     }
 
     /** Another holder has claimed the file. */
-    static final class HeldException extends IOException {
+    public static final class HeldException extends IOException {
         private static final long serialVersionUID = 1L;
 
         private final String content;
@@ -53,7 +53,7 @@ final class FileClaim implements Closeable {
         }
 
         /** The content of the file, if another process holds it. Empty if this process does. */
-        Optional<String> contentOfOtherProcess() {
+        public Optional<String> contentOfOtherProcess() {
             return Optional.ofNullable(content);
         }
     }
@@ -64,7 +64,7 @@ final class FileClaim implements Closeable {
      * @throws HeldException if there is another holder
      * @throws java.nio.file.NoSuchFileException if there is no such file
      */
-    static FileClaim exclusive(Path file) throws IOException {
+    public static FileClaim exclusive(Path file) throws IOException {
         return claim(file, false);
     }
 
@@ -74,7 +74,7 @@ final class FileClaim implements Closeable {
      * @throws HeldException if another process has claimed it exclusively, or this process has claimed it in any way
      * @throws java.nio.file.NoSuchFileException if there is no such file
      */
-    static FileClaim shared(Path file) throws IOException {
+    public static FileClaim shared(Path file) throws IOException {
         return claim(file, true);
     }
 
@@ -131,7 +131,7 @@ final class FileClaim implements Closeable {
     }
 
     /** The channel of an exclusive claim, to read and write the file. */
-    FileChannel channel() {
+    public FileChannel channel() {
         return channel;
     }
 
@@ -139,7 +139,7 @@ final class FileClaim implements Closeable {
      * Call this when another file has replaced this one. The file system may reuse this file's identity as soon as the
      * channel is closed, so the identity can be claimed from now on.
      */
-    void noteReplaced() {
+    public void noteReplaced() {
         replaced = true;
         System.getProperties().remove(property);
     }

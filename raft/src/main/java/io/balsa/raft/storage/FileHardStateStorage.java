@@ -45,7 +45,7 @@ public final class FileHardStateStorage implements HardStateStorage {
         create(file, 0);
     }
 
-    static void create(Path file, long promiseMillis) {
+    public static void create(Path file, long promiseMillis) {
         if (Files.exists(file)) {
             throw new StorageException("there is a term and vote in " + file + " already");
         }

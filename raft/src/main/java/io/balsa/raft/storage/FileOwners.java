@@ -23,7 +23,7 @@ public final class FileOwners {
     private FileOwners() {}
 
     /** Gives a new file of root the owner and the group of the directory that it is in. */
-    static void inherit(Path file) throws IOException {
+    public static void inherit(Path file) throws IOException {
         Path parent = file.toAbsolutePath().getParent();
         if (parent != null) {
             give(file, parent);
@@ -34,7 +34,7 @@ public final class FileOwners {
      * Gives a new file of root the owner and the group of a directory. Other users can't give files away, and their files stay as they are.
      * The owner of the directory may have put a link in its place. Such a link to another file changes nothing.
      */
-    static void give(Path file, Path directory) throws IOException {
+    public static void give(Path file, Path directory) throws IOException {
         if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")
                 || !ROOT.equals(Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS))
                 || ROOT.equals(Files.getAttribute(directory, "unix:uid"))
@@ -58,7 +58,7 @@ public final class FileOwners {
     }
 
     /** Whether this process lacks the right to open a file. A missing file is none that it may not open. */
-    static boolean isForbidden(Path file, AccessMode... modes) {
+    public static boolean isForbidden(Path file, AccessMode... modes) {
         try {
             file.getFileSystem().provider().checkAccess(file, modes);
             return false;
@@ -70,12 +70,12 @@ public final class FileOwners {
     }
 
     /** The name of the user of this process, or the number of a user without a name. */
-    static String user() {
+    public static String user() {
         return Files.exists(THIS_PROCESS) ? ownerOf(THIS_PROCESS) : System.getProperty("user.name");
     }
 
     /** The name of the owner of a file, or of the nearest directory above it that this process can see. */
-    static String ownerOf(Path file) {
+    public static String ownerOf(Path file) {
         for (Path path = file.toAbsolutePath(); path != null; path = path.getParent()) {
             try {
                 return Files.getOwner(path).getName();
@@ -87,7 +87,7 @@ public final class FileOwners {
     }
 
     /** A path as an argument of a command that the user types in a shell, in any directory. */
-    static String forShell(Path file) {
+    public static String forShell(Path file) {
         String path = file.toAbsolutePath().toString();
         return PLAIN.matcher(path).matches() ? path : "'" + path.replace("'", "'\\''") + "'";
     }

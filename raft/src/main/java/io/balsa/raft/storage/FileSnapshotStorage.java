@@ -102,7 +102,8 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
      *
      * @param onDeleted called when older snapshots were deleted
      */
-    static FileSnapshotStorage open(Path directory, Syncer syncer, DataEncryption encryption, Runnable onDeleted) {
+    public static FileSnapshotStorage open(
+            Path directory, Syncer syncer, DataEncryption encryption, Runnable onDeleted) {
         FileSnapshotStorage storage = new FileSnapshotStorage(directory, syncer, encryption, onDeleted);
         try {
             if (!Files.isDirectory(directory)) {

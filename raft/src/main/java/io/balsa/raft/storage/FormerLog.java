@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  */
 public final class FormerLog {
     /** The owner of an imported store. That of a group's store has a slash. */
-    static final String IMPORTED = "imported";
+    public static final String IMPORTED = "imported";
 
     private static final byte[] MAGIC =
             ByteBuffer.allocate(Long.BYTES).putLong(0x42616c7361_47656eL).array();
@@ -69,7 +69,7 @@ public final class FormerLog {
         return startsWith(snapshot, MAGIC);
     }
 
-    static boolean startsWith(BufferedInputStream stream, byte[] magic) throws IOException {
+    public static boolean startsWith(BufferedInputStream stream, byte[] magic) throws IOException {
         stream.mark(magic.length);
         byte[] start = stream.readNBytes(magic.length);
         stream.reset();
@@ -97,12 +97,12 @@ public final class FormerLog {
     }
 
     /** Reads the owner of the store, an empty string for a state in memory. Empty for any other snapshot, of which it consumes nothing. */
-    static Optional<String> ownerAt(BufferedInputStream snapshot) throws IOException {
+    public static Optional<String> ownerAt(BufferedInputStream snapshot) throws IOException {
         return beginsAt(snapshot) ? Optional.of(new FormerLog(snapshot).storeOwner) : Optional.empty();
     }
 
     /** The group that has written the store, if the latest snapshot is the first of a restored group. */
-    static Optional<String> storeOwner(SnapshotStorage markers) {
+    public static Optional<String> storeOwner(SnapshotStorage markers) {
         if (markers.latest().isEmpty()) {
             return Optional.empty();
         }
@@ -126,7 +126,8 @@ public final class FormerLog {
      * @param apply must skip the entries up to that one
      * @return false if the entries do not continue from there
      */
-    static boolean replay(SnapshotStorage markers, long index, Restorer machine, Consumer<List<LogEntry>> apply) {
+    public static boolean replay(
+            SnapshotStorage markers, long index, Restorer machine, Consumer<List<LogEntry>> apply) {
         try (BufferedInputStream marker = openLatest(markers)) {
             FormerLog former = new FormerLog(marker);
             boolean continues = former.snapshotIndex <= index && index <= former.lastIndex;
@@ -237,20 +238,20 @@ public final class FormerLog {
     }
 
     /** Writes such a snapshot. */
-    static final class Writer {
+    public static final class Writer {
         private final DataOutputStream output;
 
         /**
          * @param storeOwner empty for a state in memory
          * @param snapshot empty if there is none
          */
-        Writer(OutputStream target, String storeOwner, long snapshotIndex, long lastIndex, InputStream snapshot)
+        public Writer(OutputStream target, String storeOwner, long snapshotIndex, long lastIndex, InputStream snapshot)
                 throws IOException {
             this(target, storeOwner, snapshotIndex, lastIndex, snapshot::transferTo);
         }
 
         /** @param snapshot may close its stream, which leaves the target open */
-        Writer(
+        public Writer(
                 OutputStream target,
                 String storeOwner,
                 long snapshotIndex,
@@ -269,7 +270,7 @@ public final class FormerLog {
             output.writeInt(0);
         }
 
-        void add(LogEntry entry) throws IOException {
+        public void add(LogEntry entry) throws IOException {
             output.writeLong(entry.index());
             output.writeLong(entry.term());
             output.writeLong(entry.timeMillis());
@@ -283,7 +284,7 @@ public final class FormerLog {
          *
          * @param first the entry after which the log of the new generation begins
          */
-        void finish(SnapshotMetadata first) throws IOException {
+        public void finish(SnapshotMetadata first) throws IOException {
             add(new LogEntry(first.index(), first.term(), EntryType.NO_OP, first.timeMillis(), new byte[0]));
             output.writeLong(0);
             output.flush();

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
  * The keys that the files of a data directory may need, in the order in which they were used. The last one encrypts new data. As text, for
  * example {@code none@1200,ab12cd34}: the log up to entry 1200 is not encrypted, and later entries are encrypted with the key with this id.
  */
-record KeyUses(List<Use> uses) {
+public record KeyUses(List<Use> uses) {
     /** Stands for the key of data that is not encrypted. */
-    static final String NONE = "none";
+    public static final String NONE = "none";
 
     /** A directory that was never encrypted. */
-    static final KeyUses PLAIN = new KeyUses(List.of(new Use(NONE, Use.OPEN)));
+    public static final KeyUses PLAIN = new KeyUses(List.of(new Use(NONE, Use.OPEN)));
 
     /**
      * One key, and how long it was used.
@@ -24,7 +24,7 @@ record KeyUses(List<Use> uses) {
      * @param key its id, or {@link #NONE}
      * @param lastIndex the last entry of the log when the next key was first used, or {@link #OPEN}
      */
-    record Use(String key, long lastIndex) {
+    public record Use(String key, long lastIndex) {
         /** No end is known. */
         static final long OPEN = Long.MAX_VALUE;
 
@@ -41,7 +41,7 @@ record KeyUses(List<Use> uses) {
     }
 
     /** A directory that has only data with the current key. */
-    static KeyUses of(EncryptionKeys keys) {
+    public static KeyUses of(EncryptionKeys keys) {
         return new KeyUses(List.of(new Use(keys.current().map(EncryptionKey::id).orElse(NONE), Use.OPEN)));
     }
 
@@ -50,21 +50,21 @@ record KeyUses(List<Use> uses) {
      *
      * @throws IllegalArgumentException if the text is malformed
      */
-    static KeyUses decode(String text) {
+    public static KeyUses decode(String text) {
         return new KeyUses(Arrays.stream(text.split(",")).map(Use::decode).toList());
     }
 
-    String encode() {
+    public String encode() {
         return uses.stream().map(Use::encode).collect(Collectors.joining(","));
     }
 
     /** The key of new data. */
-    String current() {
+    public String current() {
         return uses.get(uses.size() - 1).key();
     }
 
     /** The id of the first key that files may need, and that is not among the given ones. */
-    Optional<String> firstMissingIn(EncryptionKeys keys) {
+    public Optional<String> firstMissingIn(EncryptionKeys keys) {
         return uses.stream()
                 .map(Use::key)
                 .filter(id -> !id.equals(NONE) && keys.find(id).isEmpty())
@@ -72,17 +72,17 @@ record KeyUses(List<Use> uses) {
     }
 
     /** The given keys, of which the one that was used last encrypts new data. */
-    EncryptionKeys keepingCurrent(EncryptionKeys keys) {
+    public EncryptionKeys keepingCurrent(EncryptionKeys keys) {
         return keys.withCurrent(current());
     }
 
     /** The uses of all keys but the last. */
-    List<Use> earlier() {
+    public List<Use> earlier() {
         return uses.subList(0, uses.size() - 1);
     }
 
     /** Uses a key for new data. */
-    KeyUses with(String key) {
+    public KeyUses with(String key) {
         if (current().equals(key)) {
             return this;
         }
@@ -92,7 +92,7 @@ record KeyUses(List<Use> uses) {
     }
 
     /** Notes the last entry that earlier keys may have encrypted, where it is not known yet. */
-    KeyUses endedAt(long lastIndex) {
+    public KeyUses endedAt(long lastIndex) {
         List<Use> ended = new ArrayList<>(uses);
         for (int i = 0; i < ended.size() - 1; i++) {
             if (ended.get(i).lastIndex() == Use.OPEN) {
@@ -103,7 +103,7 @@ record KeyUses(List<Use> uses) {
     }
 
     /** Without the earlier uses that no file needs any more. */
-    KeyUses without(Predicate<Use> unneeded) {
+    public KeyUses without(Predicate<Use> unneeded) {
         List<Use> needed = new ArrayList<>(earlier());
         needed.removeIf(unneeded);
         needed.add(uses.get(uses.size() - 1));

@@ -56,7 +56,7 @@ public final class KnownMembersFile implements KnownMembers {
                 directory.toAbsolutePath().normalize(), fileBeside(directory, group), clusterId, listed);
     }
 
-    static Path fileBeside(Path directory, String group) {
+    public static Path fileBeside(Path directory, String group) {
         Path absolute = directory.toAbsolutePath().normalize();
         Path parent = absolute.resolveSibling("");
         return group.isEmpty()

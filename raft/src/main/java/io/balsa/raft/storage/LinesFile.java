@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A small text file that is replaced as a whole. The first line names the format, the last line is a checksum of the others. */
-final class LinesFile {
+public final class LinesFile {
     private static final String CHECKSUM = "checksum ";
 
     private LinesFile() {}
@@ -18,7 +18,7 @@ final class LinesFile {
      *
      * @throws IllegalArgumentException if the file is damaged; the message has the reason
      */
-    static List<String> read(Path file, String header) throws IOException {
+    public static List<String> read(Path file, String header) throws IOException {
         List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
         if (lines.size() < 2 || !lines.get(0).equals(header)) {
             throw new IllegalArgumentException("it does not begin with '" + header + "'");
@@ -31,7 +31,7 @@ final class LinesFile {
     }
 
     /** Replaces the file, durably. After a crash it has the old or the new content. */
-    static void write(Path file, String header, List<String> lines, Syncer syncer) throws IOException {
+    public static void write(Path file, String header, List<String> lines, Syncer syncer) throws IOException {
         List<String> content = new ArrayList<>(lines);
         content.add(0, header);
         content.add(CHECKSUM + checksum(content));

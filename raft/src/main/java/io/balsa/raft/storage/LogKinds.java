@@ -22,7 +22,7 @@ public final class LogKinds {
         }
     }
 
-    static SegmentedLogStorage open(LogStorageKind kind, Path directory, LogOptions options, Syncer syncer) {
+    public static SegmentedLogStorage open(LogStorageKind kind, Path directory, LogOptions options, Syncer syncer) {
         return switch (kind) {
             case SEGMENT -> SegmentLogStorage.open(directory, options, syncer);
             case SEGMENT_CACHED -> SegmentLogStorage.openCached(directory, options, syncer);

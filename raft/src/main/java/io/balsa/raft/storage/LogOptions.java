@@ -14,20 +14,21 @@ import io.balsa.raft.port.EntryBytes;
  * @param isEncrypted whether payloads are larger by {@link EntryCipher#OVERHEAD_BYTES}
  * @param keepsSpares whether the files of deleted segments are used again, which saves writes
  */
-record LogOptions(int segmentBytes, int allocationBytes, boolean isOfGroups, boolean isEncrypted, boolean keepsSpares) {
-    static final LogOptions DEFAULT = new LogOptions(64 << 20, 256 << 10);
+public record LogOptions(
+        int segmentBytes, int allocationBytes, boolean isOfGroups, boolean isEncrypted, boolean keepsSpares) {
+    public static final LogOptions DEFAULT = new LogOptions(64 << 20, 256 << 10);
 
     LogOptions(int segmentBytes, int allocationBytes) {
         this(segmentBytes, allocationBytes, false, false, true);
     }
 
     /** The same for a log that holds the logs of groups. */
-    LogOptions ofGroups() {
+    public LogOptions ofGroups() {
         return new LogOptions(segmentBytes, allocationBytes, true, isEncrypted, keepsSpares);
     }
 
     /** The same for a log below an {@link EncryptedLogStorage}. */
-    LogOptions ofEncrypted(boolean keepingSpares) {
+    public LogOptions ofEncrypted(boolean keepingSpares) {
         return new LogOptions(segmentBytes, allocationBytes, isOfGroups, true, keepingSpares);
     }
 
@@ -38,7 +39,7 @@ record LogOptions(int segmentBytes, int allocationBytes, boolean isOfGroups, boo
                 + (isEncrypted ? EntryCipher.OVERHEAD_BYTES : 0);
     }
 
-    LogOptions {
+    public LogOptions {
         Invariant.check(segmentBytes > 0, "segmentBytes is positive");
         Invariant.check(
                 allocationBytes > 0 && allocationBytes % DirectWrites.BLOCK_BYTES == 0,

@@ -34,7 +34,7 @@ public record LogReport(
         List<String> notes,
         List<Damage> damages) {
     /** This report with another note before the others. */
-    LogReport withNote(String note) {
+    public LogReport withNote(String note) {
         List<String> more = new ArrayList<>();
         more.add(note);
         more.addAll(notes);

@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Reads the whole log of a stopped node and reports its content and all damage. Changes nothing. */
-final class LogVerifier {
+public final class LogVerifier {
     private final Path directory;
     /** Reads the records of groups. Empty for the log of a node. */
     private final Optional<JournalScan> groups;
@@ -51,12 +51,12 @@ final class LogVerifier {
         this(directory, false);
     }
 
-    LogVerifier(Path directory, boolean isOfGroups) {
+    public LogVerifier(Path directory, boolean isOfGroups) {
         this.directory = directory;
         this.groups = isOfGroups ? Optional.of(new JournalScan()) : Optional.empty();
     }
 
-    LogReport verify() {
+    public LogReport verify() {
         Path markFile = directory.resolve(SegmentFiles.MARK);
         try {
             mark = DurableMark.peek(markFile);

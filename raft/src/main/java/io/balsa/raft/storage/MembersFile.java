@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** A small text file with members of a group. */
-final class MembersFile {
+public final class MembersFile {
     /** The name of the file with the members with which a server began. It is in the same directory as term and vote. */
-    static final String FOUNDERS = "founders";
+    public static final String FOUNDERS = "founders";
 
     private MembersFile() {}
 

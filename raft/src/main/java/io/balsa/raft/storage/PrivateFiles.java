@@ -30,7 +30,7 @@ public final class PrivateFiles {
     private PrivateFiles() {}
 
     /** Like {@link FileChannel#open}. An existing file keeps its owner and its rights. */
-    static FileChannel open(Path file, OpenOption... options) throws IOException {
+    public static FileChannel open(Path file, OpenOption... options) throws IOException {
         return open(file, Set.of(options));
     }
 
@@ -97,7 +97,7 @@ public final class PrivateFiles {
     }
 
     /** Logs it if users outside of the directory's group may read what is in it. */
-    static void warnIfOpenToOthers(Path directory) {
+    public static void warnIfOpenToOthers(Path directory) {
         try {
             if (!Collections.disjoint(PlatformFiles.permissionsOf(directory), OF_OTHERS)) {
                 LOG.warn(

@@ -13,9 +13,9 @@ import java.util.OptionalLong;
  *
  * <pre>magic 4 | version 2 | milliseconds 8 | CRC32C 4</pre>
  */
-final class PromiseFile {
+public final class PromiseFile {
     /** The file's name. It is in the same directory as the file of term and vote. */
-    static final String NAME = "promise";
+    public static final String NAME = "promise";
 
     private static final int MAGIC = 0x4248_5052; // "BHPR"
     private static final short VERSION = 1;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * full disk would halt its member. So once a copy takes the disk's reserve, the other writers of this process wait until it has failed and is deleted.
  * A store that fails nevertheless is reopened; see {@link #hasCaused}. Not every failure of a sync permits that; see {@link #beginSync}. Thread-safe.
  */
-final class RunningCopy {
+public final class RunningCopy {
     private static final List<RunningCopy> IN_PROCESS = new CopyOnWriteArrayList<>();
     private static final Set<CountDownLatch> SYNCS = ConcurrentHashMap.newKeySet();
     private static final AtomicLong OVERFLOWS = new AtomicLong();
@@ -50,7 +50,7 @@ final class RunningCopy {
     }
 
     /** Notes a copy that the current thread begins, and that takes at most about so many bytes. */
-    static RunningCopy begin(DiskSpace space, Path files, long maxBytes) {
+    public static RunningCopy begin(DiskSpace space, Path files, long maxBytes) {
         RunningCopy copy = new RunningCopy(space, files, maxBytes);
         IN_PROCESS.add(copy);
         if (copy.mayNotFit) {
@@ -65,7 +65,7 @@ final class RunningCopy {
      *
      * @return to be run after the sync
      */
-    static Runnable beginSync() {
+    public static Runnable beginSync() {
         awaitSpace();
         while (true) {
             CountDownLatch sync = new CountDownLatch(1);
@@ -86,12 +86,12 @@ final class RunningCopy {
     }
 
     /** Call it before a write. It returns at once unless a copy is about to fill its disk. */
-    static void awaitSpace() {
+    public static void awaitSpace() {
         IN_PROCESS.forEach(RunningCopy::await);
     }
 
     /** How many copies of this process have run out of space. */
-    static long overflows() {
+    public static long overflows() {
         return OVERFLOWS.get();
     }
 
@@ -100,7 +100,7 @@ final class RunningCopy {
      *
      * @param overflowsBefore the {@link #overflows} at that time
      */
-    static boolean hasCaused(Exception failure, long overflowsBefore) {
+    public static boolean hasCaused(Exception failure, long overflowsBefore) {
         awaitSpace();
         if (DiskSpace.isShortage(failure) && overflows() == overflowsBefore) {
             // A store may free the space of its copy before it reports the failure.
@@ -110,7 +110,7 @@ final class RunningCopy {
     }
 
     /** Notes that this copy has run out of space. */
-    void overflowed() {
+    public void overflowed() {
         OVERFLOWS.incrementAndGet();
     }
 
@@ -139,16 +139,16 @@ final class RunningCopy {
         return System.nanoTime() - grownNanos < HUNG_NANOS;
     }
 
-    boolean hasTakenReserve() {
+    public boolean hasTakenReserve() {
         return space.usableBytes().getAsLong() < minUsableBytes;
     }
 
-    long usableAtStart() {
+    public long usableAtStart() {
         return usableAtStart;
     }
 
     /** The space that the complete checkpoint takes. Hard links take none. Reflinks and sparse files show only in the disk's free space. */
-    long takenBytes(Path store) {
+    public long takenBytes(Path store) {
         Set<Object> stored = DiskSpace.fileSizes(store).keySet().stream()
                 .map(RunningCopy::identityOf)
                 .collect(Collectors.toSet());
@@ -170,7 +170,7 @@ final class RunningCopy {
     }
 
     /** Releases the writers. Delete a failed copy first. */
-    void finish() {
+    public void finish() {
         IN_PROCESS.remove(this);
         finished.countDown();
     }

@@ -22,9 +22,9 @@ import java.util.TreeMap;
  * log is opened, each segment is sealed: cut after its last record, and renamed to its number. So Chronicle never opens a
  * file of an earlier process, whose header, index or lock a crash may have damaged.
  */
-final class SegmentFiles {
+public final class SegmentFiles {
     /** The file of the {@link DurableMark}. */
-    static final String MARK = "mark";
+    public static final String MARK = "mark";
 
     /** The pattern of Chronicle's file names: one segment for each day. */
     static final String CHRONICLE_FORMAT = "yyyyMMdd";

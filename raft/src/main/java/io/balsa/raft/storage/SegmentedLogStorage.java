@@ -25,7 +25,7 @@ import java.util.Optional;
  *
  * <p>Each record that is read from disk is checked: its checksums, its index and its term.
  */
-abstract class SegmentedLogStorage implements LogStorage, HasSegments {
+public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
     /** The largest payload of an entry. */
     public static final int MAX_PAYLOAD_BYTES = 8 << 20;
 
@@ -110,12 +110,12 @@ abstract class SegmentedLogStorage implements LogStorage, HasSegments {
      *
      * @throws StorageException if its mark can't be read
      */
-    static long firstIndexIn(Path directory) {
+    public static long firstIndexIn(Path directory) {
         return DurableMark.peek(directory.resolve(SegmentFiles.MARK)).base().firstIndex();
     }
 
     /** Deletes the files that a closed log keeps for reuse. */
-    static void deleteSpares(Path directory) throws IOException {
+    public static void deleteSpares(Path directory) throws IOException {
         for (Path spare : SegmentFiles.spares(directory)) {
             Files.delete(spare);
         }
@@ -126,7 +126,7 @@ abstract class SegmentedLogStorage implements LogStorage, HasSegments {
      *
      * @throws StorageException if the files can't be read
      */
-    static boolean holdsRecords(Path directory) throws IOException {
+    public static boolean holdsRecords(Path directory) throws IOException {
         Path markFile = directory.resolve(SegmentFiles.MARK);
         if (!Files.isDirectory(directory)) {
             return false;

@@ -93,7 +93,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
      * @param where the path, for messages
      * @param segmentBytes the size of the log's segments
      */
-    static SharedGroupLogs open(LogStorage log, String where, String storeId, int segmentBytes) {
+    public static SharedGroupLogs open(LogStorage log, String where, String storeId, int segmentBytes) {
         try {
             return new SharedGroupLogs(log, where, storeId, segmentBytes);
         } catch (RuntimeException | Error e) {
@@ -107,7 +107,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
     }
 
     /** The path, for messages. */
-    String where() {
+    public String where() {
         return where;
     }
 
@@ -132,7 +132,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
     }
 
     /** The store id of a group's data directory. Empty if this log has no such group. */
-    Optional<String> storeIdOf(String group) {
+    public Optional<String> storeIdOf(String group) {
         return Optional.ofNullable(groups.get(group)).map(GroupState::storeId);
     }
 
@@ -143,7 +143,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
      * @throws DataDirectoryException if the log belongs to another data directory
      * @throws IllegalStateException if it is open already
      */
-    LogStorage of(String group, String groupStoreId) {
+    public LogStorage of(String group, String groupStoreId) {
         GroupNames.check(group);
         journal.checkUsable();
         if (!open.add(group)) {
@@ -216,7 +216,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
     }
 
     /** Frees the space of removed logs now, since a host without traffic has no idle turns. Syncs go on between its steps. */
-    void compact() {
+    public void compact() {
         // One at a time, so that the callers that have waited share one purge.
         synchronized (compaction) {
             journal.atDisk(() -> compaction.purge(0));

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /** Reads the bytes of {@link SnapshotFormat} from a file, which may be encrypted. Used by one thread. */
-final class SnapshotBytes implements AutoCloseable {
+public final class SnapshotBytes implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final FileChannel channel;
@@ -47,7 +47,7 @@ final class SnapshotBytes implements AutoCloseable {
     }
 
     /** Opens a file, and reads it from its beginning. */
-    static InputStream stream(Path file, DataEncryption encryption) throws IOException {
+    public static InputStream stream(Path file, DataEncryption encryption) throws IOException {
         return open(file, encryption).stream();
     }
 

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * .damaged-<n>} damaged. {@code incoming.part} is the received part of another server's snapshot, and {@code
  * incoming.description} describes that snapshot.
  */
-final class SnapshotFiles {
+public final class SnapshotFiles {
     static final String SUFFIX = ".snapshot";
     static final String WRITING_SUFFIX = ".writing";
     static final String DAMAGED_INFIX = ".damaged-";
@@ -47,7 +47,7 @@ final class SnapshotFiles {
     }
 
     /** The index in the name of a snapshot, which may be damaged; 0 for a file that Balsa has not named. */
-    static long indexOf(Path snapshot) {
+    public static long indexOf(Path snapshot) {
         String name = snapshot.getFileName().toString();
         try {
             return Long.parseLong(name.substring(0, Math.max(0, name.indexOf('-'))));
@@ -68,7 +68,7 @@ final class SnapshotFiles {
     }
 
     /** The files whose names match, in the order of their names. */
-    static List<Path> list(Path directory, String glob) throws IOException {
+    public static List<Path> list(Path directory, String glob) throws IOException {
         List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
             files.forEach(found::add);
@@ -105,7 +105,7 @@ final class SnapshotFiles {
      * The ids of the keys that a directory's snapshots need, also damaged and incomplete ones, each with one of its files. {@link
      * KeyUses#NONE} is that of a file that is not encrypted.
      */
-    static Map<String, Path> keysOf(Path directory) throws IOException {
+    public static Map<String, Path> keysOf(Path directory) throws IOException {
         Map<String, Path> keys = new TreeMap<>();
         if (Files.isDirectory(directory)) {
             for (Path file : list(directory, "*{" + SUFFIX + "*," + INCOMING_PART + "}")) {

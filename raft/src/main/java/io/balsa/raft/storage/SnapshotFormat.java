@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * <p>Numbers are big-endian. Every block but the last is full. The checksum, {@link SnapshotChecksum}, covers everything
  * before the trailer. Together with the index, the term and the size it identifies the snapshot.
  */
-final class SnapshotFormat {
+public final class SnapshotFormat {
     static final short VERSION = 1;
     static final int BLOCK_BYTES = 64 << 10;
     static final int TRAILER_BYTES = 32;
@@ -35,7 +35,7 @@ final class SnapshotFormat {
     static final int MAX_CONFIGURATION_BYTES = 1 << 20;
 
     /** Begins the checkpoint of a state on disk, which servers send in place of a snapshot. */
-    static final int CHECKPOINT_MAGIC = 0x4243_5031; // "BCP1"
+    public static final int CHECKPOINT_MAGIC = 0x4243_5031; // "BCP1"
 
     private static final int MAGIC = 0x4253_4E50; // "BSNP"
     private static final int DESCRIPTION_BYTES = 16;
@@ -52,13 +52,13 @@ final class SnapshotFormat {
     record Trailer(long blocks, long dataBytes, long checksum) {}
 
     /** Whether a stream is at the start of a checkpoint. Consumes nothing. */
-    static boolean isCheckpoint(BufferedInputStream stream) throws IOException {
+    public static boolean isCheckpoint(BufferedInputStream stream) throws IOException {
         return FormerLog.startsWith(
                 stream,
                 ByteBuffer.allocate(Integer.BYTES).putInt(CHECKPOINT_MAGIC).array());
     }
 
-    static byte[] encodeHeader(SnapshotMetadata metadata) {
+    public static byte[] encodeHeader(SnapshotMetadata metadata) {
         byte[] configuration = metadata.configuration().encode();
         ByteBuffer target = ByteBuffer.allocate(HEADER_START_BYTES + configuration.length + CRC_BYTES);
         target.putInt(MAGIC)

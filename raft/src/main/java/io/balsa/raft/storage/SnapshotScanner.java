@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Reads a snapshot from its beginning, and checks each part before it returns it. */
-final class SnapshotScanner {
+public final class SnapshotScanner {
     private final InputStream source;
     private final SnapshotChecksum checksum = new SnapshotChecksum();
     private final byte[] block = new byte[SnapshotFormat.BLOCK_BYTES];
@@ -23,7 +23,7 @@ final class SnapshotScanner {
     /**
      * @param source of the snapshot's bytes, from the first
      */
-    SnapshotScanner(InputStream source) {
+    public SnapshotScanner(InputStream source) {
         this.source = source;
     }
 
@@ -33,12 +33,12 @@ final class SnapshotScanner {
     }
 
     /** The description of the whole snapshot, after {@link #nextBlock} has returned null. */
-    SnapshotDescription description() {
+    public SnapshotDescription description() {
         return description;
     }
 
     /** Reads the header. Call it once, before all others. */
-    SnapshotMetadata header() throws IOException, DamagedRecordException {
+    public SnapshotMetadata header() throws IOException, DamagedRecordException {
         byte[] start = read(SnapshotFormat.HEADER_START_BYTES, "its header");
         int length = SnapshotFormat.headerLength(start);
         byte[] rest = read(length - start.length, "its header");
@@ -82,7 +82,7 @@ final class SnapshotScanner {
     }
 
     /** Reads all remaining blocks, and the trailer. */
-    void skipBlocks() throws IOException, DamagedRecordException {
+    public void skipBlocks() throws IOException, DamagedRecordException {
         ByteBuffer next = nextBlock();
         while (next != null) {
             next = nextBlock();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads all snapshots of a directory completely, and reports the intact and the damaged ones. Changes nothing. */
-final class SnapshotVerifier {
+public final class SnapshotVerifier {
     private final Path directory;
     private final Path log;
     private final Optional<String> elsewhere;
@@ -31,14 +31,14 @@ final class SnapshotVerifier {
      * @param elsewhere describes the shared log that has the node's log; empty if the node has its own
      * @param encryption may lack keys
      */
-    SnapshotVerifier(Path directory, Path log, Optional<String> elsewhere, DataEncryption encryption) {
+    public SnapshotVerifier(Path directory, Path log, Optional<String> elsewhere, DataEncryption encryption) {
         this.directory = directory;
         this.log = log;
         this.elsewhere = elsewhere;
         this.encryption = encryption;
     }
 
-    SnapshotReport verify() {
+    public SnapshotReport verify() {
         if (Files.isDirectory(directory)) {
             try {
                 for (Path file : SnapshotFiles.list(directory, "*" + SnapshotFiles.SUFFIX)) {

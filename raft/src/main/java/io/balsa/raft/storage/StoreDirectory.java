@@ -62,7 +62,7 @@ public final class StoreDirectory {
         return syncer;
     }
 
-    Path store() {
+    public Path store() {
         return root.resolve("store");
     }
 
@@ -160,12 +160,12 @@ public final class StoreDirectory {
     }
 
     /** Copies the closed store, or the received checkpoint that the next start would install in its place. */
-    void copyTo(StoreDirectory target, long snapshotIndex) throws IOException {
+    public void copyTo(StoreDirectory target, long snapshotIndex) throws IOException {
         target.copyFrom(hasReceived(snapshotIndex) ? received(snapshotIndex) : store());
     }
 
     /** Creates the store as a durable copy of a directory. */
-    void copyFrom(Path files) throws IOException {
+    public void copyFrom(Path files) throws IOException {
         PrivateFiles.createDirectories(root);
         DurableFiles.copy(files, store());
         syncer.forceDirectory(root);

@@ -29,7 +29,7 @@ public final class ChildJvm implements AutoCloseable {
     public record Ended(int exitCode, String output) {}
 
     /** Starts a JVM. */
-    static ChildJvm start(List<String> prefix, List<String> flags, Class<?> main, String... arguments)
+    public static ChildJvm start(List<String> prefix, List<String> flags, Class<?> main, String... arguments)
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -50,7 +50,7 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /** Waits for a line with this beginning, and returns it. Returns null if the process ends without one. */
-    String awaitLine(String prefix) throws IOException {
+    public String awaitLine(String prefix) throws IOException {
         String line = output.readLine();
         while (line != null && !line.startsWith(prefix)) {
             line = output.readLine();
@@ -58,11 +58,11 @@ public final class ChildJvm implements AutoCloseable {
         return line;
     }
 
-    Process process() {
+    public Process process() {
         return process;
     }
 
-    Ended await() throws IOException, InterruptedException {
+    public Ended await() throws IOException, InterruptedException {
         StringBuilder text = new StringBuilder();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             text.append(line).append('\n');

@@ -7,10 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Keys for tests, and logs that are encrypted with them. */
-final class Encryptions {
-    static final EncryptionKey KEY = key(1);
-    static final EncryptionKey OTHER_KEY = key(2);
-    static final DataEncryption ENCRYPTION = new DataEncryption(EncryptionKeys.of(KEY), "orders", Path.of("data"));
+public final class Encryptions {
+    public static final EncryptionKey KEY = key(1);
+    public static final EncryptionKey OTHER_KEY = key(2);
+    public static final DataEncryption ENCRYPTION =
+            new DataEncryption(EncryptionKeys.of(KEY), "orders", Path.of("data"));
 
     private Encryptions() {}
 
@@ -18,12 +19,12 @@ final class Encryptions {
         return EncryptionKey.parse("%064x".formatted(number));
     }
 
-    static LogStorage open(LogStorageKind kind, Path directory, LogOptions options, Syncer syncer) {
+    public static LogStorage open(LogStorageKind kind, Path directory, LogOptions options, Syncer syncer) {
         LogStorage log = LogKinds.open(kind, directory, options.ofEncrypted(true), syncer);
         return new EncryptedLogStorage(log, ENCRYPTION, options, () -> {});
     }
 
-    static List<LogEntry> decrypt(List<LogEntry> stored) {
+    public static List<LogEntry> decrypt(List<LogEntry> stored) {
         return new EntryCipher(ENCRYPTION)
                 .decrypt(
                         stored, index -> stored.get((int) (index - stored.get(0).index())));

@@ -11,12 +11,12 @@ import java.util.Random;
 public final class Entries {
     private Entries() {}
 
-    static LogEntry entry(long index, long term) {
+    public static LogEntry entry(long index, long term) {
         byte[] payload = ("command " + index + " of term " + term).getBytes(StandardCharsets.UTF_8);
         return new LogEntry(index, term, EntryType.COMMAND, index * 10 + term, payload);
     }
 
-    static List<LogEntry> entries(long firstIndex, int count, long term) {
+    public static List<LogEntry> entries(long firstIndex, int count, long term) {
         List<LogEntry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             entries.add(entry(firstIndex + i, term));
@@ -24,7 +24,7 @@ public final class Entries {
         return entries;
     }
 
-    static LogEntry large(long index, long term, int payloadBytes) {
+    public static LogEntry large(long index, long term, int payloadBytes) {
         byte[] payload = new byte[payloadBytes];
         new Random(index).nextBytes(payload);
         return new LogEntry(index, term, EntryType.COMMAND, index, payload);

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  *
  * <p>The files hold the content of the cache. This object knows the content of the disk.
  */
-final class KernelCache implements Syncer {
+public final class KernelCache implements Syncer {
     private static final int PAGE_BYTES = 4096;
 
     private final Path directory;
@@ -56,14 +56,14 @@ final class KernelCache implements Syncer {
      * @param directory that holds all files which are synced
      * @param maxFileBytes more than the test writes to a file; Chronicle makes files far longer than that
      */
-    KernelCache(Path directory, int maxFileBytes, Random random) {
+    public KernelCache(Path directory, int maxFileBytes, Random random) {
         this.directory = directory;
         this.maxFileBytes = maxFileBytes;
         this.random = random;
     }
 
     /** Makes the syncs of some files fail from now on. */
-    void failSyncsOf(Predicate<Path> failing) {
+    public void failSyncsOf(Predicate<Path> failing) {
         fails = failing;
     }
 
@@ -98,7 +98,7 @@ final class KernelCache implements Syncer {
     }
 
     /** Writes the files that a power cut would leave now. Each page that is not written yet may be on the disk or not. */
-    void powerCut(Path image) throws IOException {
+    public void powerCut(Path image) throws IOException {
         Files.createDirectories(image);
         try (DirectoryStream<Path> present = Files.newDirectoryStream(directory)) {
             for (Path file : present) {

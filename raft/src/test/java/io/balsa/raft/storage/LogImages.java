@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * <p>Synced bytes are always there. Each other sector may have reached the disk or not. A disk without powersafe overwrite may
  * also destroy each whole block that was written since the last sync, with the synced bytes in it.
  */
-final class LogImages implements Syncer {
+public final class LogImages implements Syncer {
     /** Syncs nothing. For logs that need not survive a crash. */
     static final Syncer NONE = new Syncer() {
         @Override
@@ -151,7 +151,7 @@ final class LogImages implements Syncer {
     }
 
     /** Flips one bit of a file. */
-    static void flipBit(Path file, long bit) throws IOException {
+    public static void flipBit(Path file, long bit) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
             channel.read(one, bit / 8);
@@ -228,16 +228,16 @@ final class LogImages implements Syncer {
         }
     }
 
-    static NavigableMap<Integer, Path> segments(Path log) throws IOException {
+    public static NavigableMap<Integer, Path> segments(Path log) throws IOException {
         return SegmentFiles.list(log);
     }
 
-    static Path sealedSegment(Path log, int number) {
+    public static Path sealedSegment(Path log, int number) {
         return SegmentFiles.sealed(log, number);
     }
 
     /** The position of the last record in a segment, or of the first damaged one. */
-    static long lastRecordIn(Path segment) throws IOException {
+    public static long lastRecordIn(Path segment) throws IOException {
         try (FileChannel channel = FileChannel.open(segment)) {
             SegmentScanner scanner = new SegmentScanner(channel, salt(segment.getParent()));
             long last = 0;
@@ -253,7 +253,7 @@ final class LogImages implements Syncer {
     }
 
     /** The payload with which a shared log stores entries of a group. */
-    static byte[] recordOfGroup(int number, List<LogEntry> entries) {
+    public static byte[] recordOfGroup(int number, List<LogEntry> entries) {
         return GroupRecord.encode(new GroupRecord.Append(number, entries));
     }
 }

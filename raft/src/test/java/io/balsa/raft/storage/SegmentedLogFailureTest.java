@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(names = {"SEGMENT", "SEGMENT_CACHED", "CHRONICLE"})
 @Tag("slow")
-class SegmentedLogFailureTest {
+public class SegmentedLogFailureTest {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
 
     final LogStorageKind kind;
@@ -179,7 +179,7 @@ class SegmentedLogFailureTest {
         }
     }
 
-    static boolean canTrace() throws InterruptedException {
+    public static boolean canTrace() throws InterruptedException {
         try {
             return new ProcessBuilder("strace", "-f", "-o", "/dev/null", "true")
                             .start()

@@ -66,7 +66,7 @@ public abstract class SnapshotStorageContract {
         return state;
     }
 
-    static SnapshotDescription write(SnapshotStorage storage, long index, int length) {
+    public static SnapshotDescription write(SnapshotStorage storage, long index, int length) {
         try (Writing writing = storage.write(metadata(index))) {
             writing.output().write(state(index, length));
             return writing.publish();
@@ -75,13 +75,13 @@ public abstract class SnapshotStorageContract {
         }
     }
 
-    static byte[] read(SnapshotStorage storage, SnapshotDescription description) throws IOException {
+    public static byte[] read(SnapshotStorage storage, SnapshotDescription description) throws IOException {
         try (InputStream input = storage.read(description)) {
             return input.readAllBytes();
         }
     }
 
-    static byte[] bytes(SnapshotStorage storage, SnapshotDescription description) throws IOException {
+    public static byte[] bytes(SnapshotStorage storage, SnapshotDescription description) throws IOException {
         try (Source source = storage.open(description).orElseThrow()) {
             assertThat(source.description()).isEqualTo(description);
             byte[] all = source.read(0, (int) description.sizeBytes() + 1);
@@ -90,7 +90,7 @@ public abstract class SnapshotStorageContract {
         }
     }
 
-    static void store(Receiving receiving, byte[] bytes, int upTo) throws IOException {
+    public static void store(Receiving receiving, byte[] bytes, int upTo) throws IOException {
         while (receiving.nextOffset() < upTo) {
             int from = (int) receiving.nextOffset();
             receiving.store(Arrays.copyOfRange(bytes, from, Math.min(upTo, from + CHUNK_BYTES)));

@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** Adds correct checksums to random bytes, so that fuzzing reaches the code behind the checks. */
-final class Checksums {
+public final class Checksums {
     private static final int CRC_BYTES = 4;
 
     private Checksums() {}
 
     /** Writes the checksum of a range behind it, if there is room. */
-    static void seal(ByteBuffer bytes, int start, int length) {
+    public static void seal(ByteBuffer bytes, int start, int length) {
         if (start >= 0 && length >= 0 && (long) start + length + CRC_BYTES <= bytes.capacity()) {
             CRC32C crc = new CRC32C();
             crc.update(bytes.array(), bytes.arrayOffset() + start, length);

@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A file for decoders that read files. Each target has one for each thread, because tests may run in parallel. */
-final class ScratchFile {
+public final class ScratchFile {
     private final ThreadLocal<Path> path = ThreadLocal.withInitial(ScratchFile::create);
 
     /** The file of this thread, with this content. */
-    Path with(byte[] content) throws IOException {
+    public Path with(byte[] content) throws IOException {
         return Files.write(path.get(), content);
     }
 

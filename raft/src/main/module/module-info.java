@@ -66,9 +66,23 @@ module io.balsa.raft {
     exports io.balsa.raft.sessions to
             io.balsa.statemachine;
     exports io.balsa.raft.storage to
+            io.balsa.spring,
+            io.balsa.statemachine;
+    exports io.balsa.raft.storage.backup to
+            io.balsa.statemachine;
+    exports io.balsa.raft.storage.directory to
             io.balsa.simulation,
             io.balsa.spring,
             io.balsa.statemachine;
+    exports io.balsa.raft.storage.files to
+            io.balsa.statemachine;
+    exports io.balsa.raft.storage.metadata to
+            io.balsa.simulation,
+            io.balsa.spring;
+    exports io.balsa.raft.storage.snapshot to
+            io.balsa.simulation;
+    exports io.balsa.raft.storage.store to
+            io.balsa.simulation;
     exports io.balsa.raft.verify to
             io.balsa.statemachine;
     // Puts nodes together; applications use RaftGroup.

@@ -3,7 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.assembly.NodeData;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.BootstrapPromises;
+import io.balsa.raft.storage.metadata.BootstrapPromises;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

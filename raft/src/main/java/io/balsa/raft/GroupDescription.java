@@ -14,7 +14,7 @@ import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.LogKinds;
+import io.balsa.raft.storage.log.LogKinds;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.raft.workers.WorkerPool;
 import java.nio.file.Path;

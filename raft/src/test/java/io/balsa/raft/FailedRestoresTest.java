@@ -11,7 +11,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.io.DataInput;
 import java.io.DataOutput;

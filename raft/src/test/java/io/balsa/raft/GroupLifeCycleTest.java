@@ -9,7 +9,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;

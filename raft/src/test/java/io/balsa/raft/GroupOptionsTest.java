@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.LogReport;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.directory.StoppedNode;
+import io.balsa.raft.storage.log.LogReport;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

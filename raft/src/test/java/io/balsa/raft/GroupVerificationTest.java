@@ -9,7 +9,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
-import io.balsa.raft.storage.DivergenceFile;
+import io.balsa.raft.storage.metadata.DivergenceFile;
 import io.balsa.raft.verify.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Files;

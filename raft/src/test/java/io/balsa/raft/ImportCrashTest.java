@@ -16,7 +16,7 @@ import com.sun.jdi.request.ClassPrepareRequest;
 import com.sun.jdi.request.EventRequestManager;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.files.PlatformFiles;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

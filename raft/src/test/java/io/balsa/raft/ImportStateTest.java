@@ -13,7 +13,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

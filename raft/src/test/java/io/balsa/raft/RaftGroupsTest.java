@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataDirectory;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.directory.DataDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.io.File;
 import java.io.IOException;

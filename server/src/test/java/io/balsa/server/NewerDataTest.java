@@ -9,7 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
-import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.directory.DataDirectory;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;

@@ -7,7 +7,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.storage.GenerationStart;
+import io.balsa.raft.storage.backup.GenerationStart;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.SnapshotHead;
 import io.balsa.statemachine.proto.SnapshotRecord;

@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.balsa.raft.storage.GenerationStart;
+import io.balsa.raft.storage.backup.GenerationStart;
 import io.balsa.statemachine.access.Secrets;
 import java.io.PrintStream;
 import java.time.Clock;

@@ -5,7 +5,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.Arrays;
 

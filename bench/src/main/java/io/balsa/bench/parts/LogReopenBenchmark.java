@@ -3,7 +3,7 @@ package io.balsa.bench.parts;
 import io.balsa.bench.OwnJvmBenchmark;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -10,7 +10,7 @@ import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.storage.FileSnapshotStorage;
+import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
 import io.balsa.statemachine.CoordinationStateMachine;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.storage.OwnListEntry;
+import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;

@@ -12,9 +12,9 @@ import java.nio.file.Path;
  */
 @Deprecated(forRemoval = false)
 public final class DataDirectory implements MarkedDirectory, AutoCloseable {
-    final io.balsa.raft.storage.DataDirectory opened;
+    final io.balsa.raft.storage.directory.DataDirectory opened;
 
-    private DataDirectory(io.balsa.raft.storage.DataDirectory opened) {
+    private DataDirectory(io.balsa.raft.storage.directory.DataDirectory opened) {
         this.opened = opened;
     }
 
@@ -25,7 +25,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * @throws DataDirectoryException if it is in use, belongs to another server, is damaged, or can't be written
      */
     public static DataDirectory open(Path directory, String clusterId, NodeId nodeId) {
-        return new DataDirectory(io.balsa.raft.storage.DataDirectory.open(directory, clusterId, nodeId));
+        return new DataDirectory(io.balsa.raft.storage.directory.DataDirectory.open(directory, clusterId, nodeId));
     }
 
     /** The directory's path. */

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /**
  * A server's term and vote in its {@link DataDirectory}. Used by one thread at a time. Only calls {@link
- * io.balsa.raft.storage.FileHardStateStorage}, which writes the file.
+ * io.balsa.raft.storage.metadata.FileHardStateStorage}, which writes the file.
  *
  * @deprecated {@link io.balsa.raft.RaftGroup} opens the files of its server by itself
  */

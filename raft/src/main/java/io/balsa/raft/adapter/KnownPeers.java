@@ -10,15 +10,15 @@ import java.nio.file.Path;
  */
 @Deprecated(forRemoval = false)
 public final class KnownPeers {
-    final io.balsa.raft.storage.KnownPeers known;
+    final io.balsa.raft.storage.metadata.KnownPeers known;
 
-    KnownPeers(io.balsa.raft.storage.KnownPeers known) {
+    KnownPeers(io.balsa.raft.storage.metadata.KnownPeers known) {
         this.known = known;
     }
 
     /** Remembers them until the process ends. */
     public static KnownPeers inMemory() {
-        return new KnownPeers(io.balsa.raft.storage.KnownPeers.inMemory());
+        return new KnownPeers(io.balsa.raft.storage.metadata.KnownPeers.inMemory());
     }
 
     /**
@@ -27,6 +27,6 @@ public final class KnownPeers {
      * @throws StorageException if it is damaged or can't be read
      */
     public static KnownPeers open(Path file) {
-        return new KnownPeers(io.balsa.raft.storage.KnownPeers.open(file));
+        return new KnownPeers(io.balsa.raft.storage.metadata.KnownPeers.open(file));
     }
 }

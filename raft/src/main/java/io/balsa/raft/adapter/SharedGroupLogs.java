@@ -13,9 +13,9 @@ import java.util.SortedSet;
  */
 @Deprecated(forRemoval = false)
 public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
-    final io.balsa.raft.storage.SharedGroupLogs opened;
+    final io.balsa.raft.storage.log.SharedGroupLogs opened;
 
-    private SharedGroupLogs(io.balsa.raft.storage.SharedGroupLogs opened) {
+    private SharedGroupLogs(io.balsa.raft.storage.log.SharedGroupLogs opened) {
         this.opened = opened;
     }
 

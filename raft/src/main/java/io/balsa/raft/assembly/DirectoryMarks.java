@@ -6,7 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
-import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.directory.DataDirectory;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -3,7 +3,7 @@ package io.balsa.raft.assembly;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.storage.OwnListEntry;
+import io.balsa.raft.storage.metadata.OwnListEntry;
 import java.nio.file.Path;
 import java.util.Optional;
 

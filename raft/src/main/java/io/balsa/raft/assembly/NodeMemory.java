@@ -4,7 +4,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 
 /**
  * Replaces the data directory of a node that keeps everything in memory. A node that is started again with the same

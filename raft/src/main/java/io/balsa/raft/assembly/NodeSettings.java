@@ -10,7 +10,7 @@ import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.OwnListEntry;
+import io.balsa.raft.storage.metadata.OwnListEntry;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.balsa.raft.memory;
 import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.storage.LogChecks;
+import io.balsa.raft.storage.log.LogChecks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

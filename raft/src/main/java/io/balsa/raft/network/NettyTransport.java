@@ -8,7 +8,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;

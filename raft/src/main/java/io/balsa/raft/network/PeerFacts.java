@@ -4,7 +4,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.proto.PeerFrame;
-import io.balsa.raft.storage.KnownFormats;
+import io.balsa.raft.storage.metadata.KnownFormats;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.HandshakeAcceptor.Decision;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
-import io.balsa.raft.storage.Introduction;
+import io.balsa.raft.storage.metadata.Introduction;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.Arrays;

@@ -6,7 +6,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
-import io.balsa.raft.storage.Introduction;
+import io.balsa.raft.storage.metadata.Introduction;
 import java.util.List;
 
 /** The part of the handshake that only servers need: each one describes its data directory to the other. */

@@ -3,6 +3,8 @@ package io.balsa.raft.storage;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.storage.files.Crc32c;
+import io.balsa.raft.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +16,8 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The format of an encrypted snapshot or backup: a header, and the bytes of {@link SnapshotFormat} or {@link BackupFile} in encrypted blocks.
+ * The format of an encrypted snapshot or backup: a header, and the bytes of {@code SnapshotFormat} or
+ * {@code BackupFile} in encrypted blocks.
  *
  * <pre>
  * header  magic 4 | version 2 | content 2: 0 snapshot, 1 backup | key id 4 | salt 16 | CRC32C 4

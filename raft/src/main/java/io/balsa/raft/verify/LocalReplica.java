@@ -8,7 +8,7 @@ import io.balsa.raft.node.BalsaVersion;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
-import io.balsa.raft.storage.DivergenceFile;
+import io.balsa.raft.storage.metadata.DivergenceFile;
 import io.balsa.raft.verify.VerifyMessage.Kind;
 import java.io.IOException;
 import java.nio.file.Path;

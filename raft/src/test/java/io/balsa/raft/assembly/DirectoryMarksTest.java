@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

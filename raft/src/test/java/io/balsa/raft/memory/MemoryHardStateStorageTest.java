@@ -1,7 +1,7 @@
 package io.balsa.raft.memory;
 
 import io.balsa.raft.port.HardStateStorage;
-import io.balsa.raft.storage.HardStateStorageContract;
+import io.balsa.raft.storage.metadata.HardStateStorageContract;
 
 class MemoryHardStateStorageTest extends HardStateStorageContract {
     @Override

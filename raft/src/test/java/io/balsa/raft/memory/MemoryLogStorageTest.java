@@ -1,7 +1,7 @@
 package io.balsa.raft.memory;
 
 import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.storage.LogStorageContract;
+import io.balsa.raft.storage.log.LogStorageContract;
 
 class MemoryLogStorageTest extends LogStorageContract {
     @Override

@@ -6,7 +6,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.SnapshotStorage;
-import io.balsa.raft.storage.SnapshotStorageContract;
+import io.balsa.raft.storage.snapshot.SnapshotStorageContract;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Identification.Stage;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.CapturedLog;
 import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.port.Identification;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.testrules.TestTimeouts;
 import java.util.Map;
 import java.util.Optional;

@@ -13,7 +13,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.proto.ClientRequestFrame;
 import io.balsa.raft.proto.ClientResponseFrame;
 import io.balsa.raft.proto.HelloReply.Verdict;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

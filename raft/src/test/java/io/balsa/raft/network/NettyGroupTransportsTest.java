@@ -13,7 +13,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.GroupTransports;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.proto.HelloReply.Verdict;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -28,7 +28,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.proto.HelloReply.Verdict;
 import io.balsa.raft.proto.PeerFrame;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.proto.PeerFrame;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Map;

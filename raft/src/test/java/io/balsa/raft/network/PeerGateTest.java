@@ -9,7 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.HandshakeAcceptor.Decision;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply.Verdict;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;

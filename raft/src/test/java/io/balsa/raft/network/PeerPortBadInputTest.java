@@ -8,7 +8,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.PeerFrame;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.util.Map;
 

@@ -11,7 +11,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.WarningGrace;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.testrules.TestTimeouts;

@@ -12,7 +12,7 @@ import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.port.SystemClock;
-import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;

@@ -3,6 +3,10 @@ package io.balsa.raft.storage;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.storage.files.Syncer;
+import io.balsa.raft.storage.log.EncryptedLogStorage;
+import io.balsa.raft.storage.log.LogKinds;
+import io.balsa.raft.storage.log.LogOptions;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.storage.files.Syncer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

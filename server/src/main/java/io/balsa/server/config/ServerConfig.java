@@ -8,7 +8,7 @@ import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.OwnListEntry;
+import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.DurationFormat;
 import io.balsa.server.EnvironmentVariables;

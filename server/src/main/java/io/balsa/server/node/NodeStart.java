@@ -7,7 +7,7 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;

@@ -92,7 +92,7 @@ class ServerLogTest {
     void withLevelsAloneTheOtherTopicsKeepTheirs() {
         set(of(Map.of(LogTopic.NETWORK, Optional.of("debug"), LogTopic.STORAGE, Optional.of("error"))));
         assertThat(levelOf("io.balsa.raft.network.Listener")).isEqualTo(Level.DEBUG);
-        assertThat(levelOf("io.balsa.raft.storage.LogRecovery")).isEqualTo(Level.ERROR);
+        assertThat(levelOf("io.balsa.raft.storage.log.LogRecovery")).isEqualTo(Level.ERROR);
         assertThat(levelOf("io.balsa.discovery.Pool")).isEqualTo(Level.INFO);
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.statemachine.access;
 
 import io.balsa.raft.files.PlatformFiles;
-import io.balsa.raft.storage.PrivateFiles;
+import io.balsa.raft.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

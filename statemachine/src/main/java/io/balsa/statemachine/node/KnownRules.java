@@ -6,7 +6,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.storage.PrivateFiles;
+import io.balsa.raft.storage.files.PrivateFiles;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.proto.GetSession;

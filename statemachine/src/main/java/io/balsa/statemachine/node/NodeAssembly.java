@@ -31,7 +31,7 @@ import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
-import io.balsa.raft.storage.StateKind;
+import io.balsa.raft.storage.directory.StateKind;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.verify.LocalReplica;
 import io.balsa.raft.verify.VerifiedMachine;

@@ -9,7 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;

@@ -10,7 +10,7 @@ import io.balsa.raft.adapter.MissingRuntimeFlagsException;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.RuntimeFlags;
+import io.balsa.raft.storage.log.RuntimeFlags;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.HardStateFormat;
+import io.balsa.raft.storage.metadata.HardStateFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.Violation;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.port.HardStateStorage;
-import io.balsa.raft.storage.HardStateStorageContract;
+import io.balsa.raft.storage.metadata.HardStateStorageContract;
 import java.util.SplittableRandom;
 
 /** The simulated storage of term and vote passes the same contract tests as the real ones. */

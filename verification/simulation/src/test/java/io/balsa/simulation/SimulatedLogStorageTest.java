@@ -1,7 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.storage.LogStorageContract;
+import io.balsa.raft.storage.log.LogStorageContract;
 import java.util.SplittableRandom;
 
 /** The simulated log passes the same contract tests as the real ones. */

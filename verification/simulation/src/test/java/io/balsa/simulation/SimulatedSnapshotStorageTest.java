@@ -1,7 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.port.SnapshotStorage;
-import io.balsa.raft.storage.SnapshotStorageContract;
+import io.balsa.raft.storage.snapshot.SnapshotStorageContract;
 
 /** The simulated snapshot storage passes the same contract tests as the real ones. */
 class SimulatedSnapshotStorageTest extends SnapshotStorageContract {

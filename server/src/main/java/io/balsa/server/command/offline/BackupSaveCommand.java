@@ -3,7 +3,7 @@ package io.balsa.server.command.offline;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.files.PortableNames;
-import io.balsa.raft.storage.BackupFile;
+import io.balsa.raft.storage.backup.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;

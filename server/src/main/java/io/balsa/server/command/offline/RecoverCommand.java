@@ -1,9 +1,9 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.storage.BackupFile;
-import io.balsa.raft.storage.GroupLayout;
-import io.balsa.raft.storage.StoppedGroup;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.backup.BackupFile;
+import io.balsa.raft.storage.directory.GroupLayout;
+import io.balsa.raft.storage.directory.StoppedGroup;
+import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;

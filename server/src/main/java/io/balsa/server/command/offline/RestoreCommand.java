@@ -2,9 +2,9 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.storage.LogReport;
-import io.balsa.raft.storage.SnapshotReport;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.directory.StoppedNode;
+import io.balsa.raft.storage.log.LogReport;
+import io.balsa.raft.storage.snapshot.SnapshotReport;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.MemberCommand;

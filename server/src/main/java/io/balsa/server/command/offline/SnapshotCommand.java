@@ -2,8 +2,8 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.SnapshotReport;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.directory.StoppedNode;
+import io.balsa.raft.storage.snapshot.SnapshotReport;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

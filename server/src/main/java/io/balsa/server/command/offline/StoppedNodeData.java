@@ -2,9 +2,9 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.StoppedGroup;
-import io.balsa.raft.storage.StoppedHost;
-import io.balsa.raft.storage.StoppedNode;
+import io.balsa.raft.storage.directory.StoppedGroup;
+import io.balsa.raft.storage.directory.StoppedHost;
+import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.node.NodeStart;

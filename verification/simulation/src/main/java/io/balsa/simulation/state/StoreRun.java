@@ -1,7 +1,7 @@
 package io.balsa.simulation.state;
 
 import io.balsa.raft.port.DiskState;
-import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.OwnListEntry;
+import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;

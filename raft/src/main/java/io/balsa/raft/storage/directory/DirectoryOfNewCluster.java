@@ -1,0 +1,193 @@
+package io.balsa.raft.storage.directory;
+
+import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.adapter.DataDirectoryException.Reason;
+import io.balsa.raft.adapter.Lineage;
+import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.core.HardState;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.port.NewerDataException;
+import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StorageException;
+import io.balsa.raft.storage.DataEncryption;
+import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.raft.storage.KeyUses;
+import io.balsa.raft.storage.files.DurableFiles;
+import io.balsa.raft.storage.files.Syncer;
+import io.balsa.raft.storage.log.LogKinds;
+import io.balsa.raft.storage.log.LogOptions;
+import io.balsa.raft.storage.log.SegmentedLogStorage;
+import io.balsa.raft.storage.metadata.FileHardStateStorage;
+import io.balsa.raft.storage.metadata.Introduction;
+import io.balsa.raft.storage.metadata.KnownPeers;
+import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
+import io.balsa.raft.storage.snapshot.SnapshotEncoder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Creates the data directory of a node whose cluster does not begin empty, but with a given state. */
+public final class DirectoryOfNewCluster {
+
+    private DirectoryOfNewCluster() {}
+
+    /**
+     * Checks that a new directory can be made.
+     *
+     * @throws DataDirectoryException if it exists and is not empty
+     */
+    public static void requireEmpty(Path directory) {
+        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            if (files.findAny().isPresent()) {
+                throw new DataDirectoryException(
+                        Reason.NOT_WRITABLE,
+                        "data directory " + directory + " is not empty; stop its node and move its content away first");
+            }
+        } catch (IOException e) {
+            throw DirectoryFailures.notWritable(directory, e);
+        }
+    }
+
+    /**
+     * Creates the directory of the only node of a new cluster. If this fails, the directory is empty again.
+     *
+     * @param metadata the members of the new cluster, and the entry after which its log begins
+     * @param keys encrypt the state, if they have a current one
+     * @throws DataDirectoryException if the directory is not empty or can't be written
+     */
+    public static void create(
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            SnapshotMetadata metadata,
+            EncryptionKeys keys,
+            SnapshotEncoder.State state) {
+        create(
+                directory,
+                clusterId,
+                nodeId,
+                metadata,
+                keys,
+                state,
+                Map.of(nodeId, DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES)));
+    }
+
+    /**
+     * Like the other method, for one of several nodes.
+     *
+     * @param storeIds the ids of all their directories, 16 bytes each. The node lets in no others, not even if they come first
+     */
+    public static void create(
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            SnapshotMetadata metadata,
+            EncryptionKeys keys,
+            SnapshotEncoder.State state,
+            Map<NodeId, byte[]> storeIds) {
+        create(directory, clusterId, nodeId, metadata, keys, state, storeIds, true);
+    }
+
+    /** Like {@link #create}, for the only member of a group on a host of many. Its first start begins its part of the shared log. */
+    public static void createOnHost(
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            SnapshotMetadata metadata,
+            EncryptionKeys keys,
+            SnapshotEncoder.State state) {
+        byte[] storeId = DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES);
+        create(directory, clusterId, nodeId, metadata, keys, state, Map.of(nodeId, storeId), false);
+    }
+
+    private static void create(
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            SnapshotMetadata metadata,
+            EncryptionKeys keys,
+            SnapshotEncoder.State state,
+            Map<NodeId, byte[]> storeIds,
+            boolean hasOwnLog) {
+        requireEmpty(directory);
+        try {
+            DurableFiles.createDirectories(directory);
+            FileHardStateStorage.create(directory.resolve(DataDirectory.HARD_STATE));
+            try (FileHardStateStorage hardState =
+                    FileHardStateStorage.open(directory.resolve(DataDirectory.HARD_STATE))) {
+                hardState.save(new HardState(metadata.term(), Optional.empty()));
+            }
+            SegmentedLogStorage.create(directory.resolve(DataDirectory.LOG));
+            if (hasOwnLog) {
+                beginLog(directory.resolve(DataDirectory.LOG), metadata.index() + 1);
+            }
+            try (FileSnapshotStorage snapshots = FileSnapshotStorage.open(
+                            directory.resolve(DataDirectory.SNAPSHOTS),
+                            Syncer.DISK,
+                            new DataEncryption(keys, clusterId, directory),
+                            () -> {});
+                    SnapshotStorage.Writing writing = snapshots.write(metadata)) {
+                state.writeTo(writing.output());
+                writing.publish();
+            }
+            DurableFiles.forceDirectory(directory);
+            acceptOnly(storeIds, directory, nodeId);
+            // Last, because a directory that has a term but no node.properties is refused. So an interrupted attempt
+            // can't be used.
+            DirectoryIdentity.create(directory, clusterId, nodeId, KeyUses.of(keys), storeIds.get(nodeId));
+            DurableFiles.forceDirectory(directory.toAbsolutePath().getParent());
+        } catch (NewerDataException e) {
+            empty(directory);
+            throw e;
+        } catch (IOException | StorageException e) {
+            empty(directory);
+            throw new DataDirectoryException(
+                    Reason.NOT_WRITABLE,
+                    "data directory " + directory + " cannot be made: "
+                            + (DurableFiles.isDiskFull(directory, e) ? "disk full" : e.getMessage()),
+                    e);
+        }
+    }
+
+    /** Makes a new directory reject all other directories under the IDs of these peers. */
+    static void acceptOnly(Map<NodeId, byte[]> storeIds, Path directory, NodeId nodeId) {
+        KnownPeers known = KnownPeers.open(directory.resolve(DataDirectory.KNOWN_PEERS));
+        storeIds.forEach((peer, storeId) -> {
+            if (!peer.equals(nodeId)) {
+                known.reach(peer, new Introduction(storeId, Lineage.NONE, false), false, true);
+            }
+        });
+        known.save();
+    }
+
+    /** The log begins after the state. So a node that can't read the state refuses to start, and never begins with an empty one. */
+    private static void beginLog(Path directory, long firstIndex) {
+        try (SegmentedLogStorage log =
+                LogKinds.open(LogStorageKind.SEGMENT, directory, LogOptions.DEFAULT, Syncer.DISK)) {
+            log.reset(firstIndex);
+        }
+    }
+
+    private static void empty(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            List<Path> deepestFirst = files.filter(file -> !file.equals(directory))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+            for (Path file : deepestFirst) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            throw new DataDirectoryException(
+                    Reason.NOT_WRITABLE,
+                    "data directory " + directory + " could not be made, and can't be emptied again: " + e
+                            + "; delete its content",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.balsa.raft.storage.directory;
+
+import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.adapter.DataDirectoryException.Reason;
+import io.balsa.raft.core.HardState;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.StorageException;
+import io.balsa.raft.storage.DataEncryption;
+import io.balsa.raft.storage.files.DurableFiles;
+import io.balsa.raft.storage.metadata.FileHardStateStorage;
+import io.balsa.raft.storage.metadata.MembersFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Makes a data directory from a copy of another. Log and snapshots are copied. The new directory gets a store id of its own, and a later
+ * term without a vote.
+ */
+final class DirectoryRestore {
+    private DirectoryRestore() {}
+
+    /** @param storeIds those of all members' new directories; if empty, the directory gets a random one, and no copy of a state on disk */
+    static void restore(
+            Path backup, Path target, String clusterId, NodeId nodeId, long leastTerm, Map<NodeId, byte[]> storeIds) {
+        checkIsOfOneNode(backup, clusterId);
+        try {
+            DurableFiles.createDirectories(target);
+            try (Stream<Path> files = Files.list(target)) {
+                if (files.findAny().isPresent()) {
+                    throw new DataDirectoryException(
+                            Reason.NOT_WRITABLE,
+                            "data directory " + target + " is not empty; move its content away first");
+                }
+            }
+            for (String name :
+                    List.of(MembersFile.FOUNDERS, StateKind.FILE, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
+                if (Files.exists(backup.resolve(name))) {
+                    DurableFiles.copy(backup.resolve(name), target.resolve(name));
+                }
+            }
+            if (!storeIds.isEmpty() && StateKind.usesStore(backup)) {
+                DurableFiles.copy(
+                        GroupLayout.storeOf(backup).store().getParent(),
+                        GroupLayout.storeOf(target).store().getParent());
+            }
+            DirectoryOfNewCluster.acceptOnly(storeIds, target, nodeId);
+            // Without a promise: all servers of the former cluster are gone, so no leader's lease relies on one.
+            saveTerm(
+                    FileHardStateStorage.open(backup.resolve(DataDirectory.HARD_STATE))
+                            .load(),
+                    leastTerm,
+                    target);
+            DurableFiles.forceDirectory(target);
+            // Last, because a directory that has a log but no node.properties is refused. So an interrupted copy can't
+            // be
+            // used.
+            DirectoryIdentity.create(
+                    target,
+                    clusterId,
+                    nodeId,
+                    DirectoryIdentity.peekKeyUses(backup),
+                    storeIds.getOrDefault(nodeId, DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES)));
+            DurableFiles.forceDirectory(target.toAbsolutePath().getParent());
+        } catch (IOException | StorageException e) {
+            throw new DataDirectoryException(
+                    Reason.NOT_WRITABLE,
+                    "data directory " + target + " cannot be made from " + backup + ": " + e
+                            + "; delete the incomplete copy before the next attempt",
+                    e);
+        }
+    }
+
+    private static void saveTerm(HardState former, long least, Path target) {
+        Path file = target.resolve(DataDirectory.HARD_STATE);
+        FileHardStateStorage.create(file);
+        try (FileHardStateStorage hardState = FileHardStateStorage.open(file)) {
+            hardState.save(new HardState(Math.max(former.term() + 1, least), Optional.empty()));
+        }
+    }
+
+    private static void checkIsOfOneNode(Path backup, String clusterId) {
+        String cluster = DirectoryIdentity.peekOwner(backup)
+                .map(DataDirectory.Identity::clusterId)
+                .orElseThrow(() -> new DataDirectoryException(
+                        Reason.DAMAGED,
+                        backup + " is not the data directory of a node: it has no readable node.properties"));
+        if (!cluster.equals(clusterId)) {
+            throw new DataDirectoryException(
+                    Reason.OTHER_CLUSTER,
+                    "data directory " + backup + " belongs to cluster '" + cluster + "', not to '" + clusterId + "'");
+        }
+        if (DirectoryIdentity.peekIsOfGroups(backup)
+                || DirectoryIdentity.peekSharedLog(backup).isPresent()) {
+            throw new DataDirectoryException(
+                    Reason.OTHER_LOG,
+                    "data directory " + backup + " shares its log with other groups, and can't be restored alone");
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.balsa.raft.storage.store;
+
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether an interrupted read explains a failure of one open store. The JDK closes a {@code FileChannel} for
+ * all threads if one that uses it is interrupted, and shared reads run on the application's threads.
+ *
+ * <p>A reopened store gets a new object, and the applier retries before it admits shared reads again. So a failure
+ * that recurs has no explanation, and halts the member. Thread-safe.
+ */
+final class StoreInterrupts {
+    /** Causes may form a cycle. */
+    private static final int MAX_CAUSES = 64;
+
+    private volatile boolean wasShared;
+    private volatile boolean wasInterrupted;
+
+    void beginSharedRead() {
+        if (!wasShared) {
+            wasShared = true;
+        }
+        noteStatus();
+    }
+
+    /** Notes whether the current thread, which reads the store, is interrupted. */
+    void noteStatus() {
+        if (Thread.currentThread().isInterrupted()) {
+            wasInterrupted = true;
+        }
+    }
+
+    void noteFailedRead(Throwable failure) {
+        if (hasCause(failure, ClosedByInterruptException.class) || hasCause(failure, InterruptedException.class)) {
+            wasInterrupted = true;
+        }
+    }
+
+    /**
+     * Whether a call has met a channel that a read may have closed. Any shared read counts, since its function may have
+     * hidden the interrupt, or may not have returned yet.
+     */
+    boolean hasClosedChannel(Throwable failure) {
+        return (wasShared || wasInterrupted) && hasCause(failure, ClosedChannelException.class);
+    }
+
+    /** Also accepts a failure that names no channel, since a store need not keep the causes of its exceptions. */
+    boolean mayHaveCaused(Throwable failure) {
+        return wasInterrupted || hasClosedChannel(failure);
+    }
+
+    private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(type::isInstance);
+    }
+}

@@ -4,11 +4,13 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.onlyHaveDependenciesWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -17,7 +19,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The packages of this module, and which of them may use which. See ARCHITECTURE.md. */
 @AnalyzeClasses(
@@ -139,8 +143,8 @@ class ArchitectureTest {
             "opens something for applications",
             type -> type.getPackageName().equals(ADAPTER)
                     && type.getDirectDependenciesFromSelf().stream()
-                            .map(dependency -> dependency.getTargetClass().getPackageName())
-                            .anyMatch(Set.of(PORT, STORAGE, NETWORK)::contains));
+                            .map(Dependency::getTargetClass)
+                            .anyMatch(resideInAnyPackage(PORT, STORAGE + "..", NETWORK + "..")));
 
     @ArchTest
     static final ArchRule BALSA_USES_ONLY_VALUES_OF_THE_ADAPTERS =
@@ -150,15 +154,21 @@ class ArchitectureTest {
     static final ArchRule STORAGE_KNOWS_NO_NETWORK =
             ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, FILES, STORAGE);
 
+    /** The package itself has the released keys, and so the encryption. */
+    @ArchTest
+    static final ArchRule STORAGE_IS_LAYERED =
+            layered(STORAGE, ".files", "", ".metadata", ".log", ".snapshot", ".store", ".directory", ".backup");
+
     @ArchTest
     static final ArchRule FILES_KNOW_ONLY_PORT = ours(FILES, PORT, FILES);
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE =
-            ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE, PROTO, TLS, HEAP, NETWORK);
+            ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE + ".metadata", PROTO, TLS, HEAP, NETWORK);
 
     @ArchTest
-    static final ArchRule MEMORY_KNOWS_NO_NETWORK = ours(MEMORY, CORE, PORT, STORAGE, MEMORY);
+    static final ArchRule MEMORY_KNOWS_NO_NETWORK =
+            ours(MEMORY, CORE, PORT, STORAGE + ".log", STORAGE + ".snapshot", MEMORY);
 
     @ArchTest
     static final ArchRule ASSEMBLY_KNOWS_NO_CLIENT =
@@ -178,8 +188,8 @@ class ArchitectureTest {
             .resideInAnyPackage("io.netty..", "com.google.protobuf..", PROTO + "..");
 
     @ArchTest
-    static final ArchRule ONLY_STORAGE_KNOWS_CHRONICLE = noClasses()
-            .that(not(resideInAPackage(STORAGE)))
+    static final ArchRule ONLY_THE_LOG_KNOWS_CHRONICLE = noClasses()
+            .that(not(resideInAPackage(STORAGE + ".log")))
             .should()
             .dependOnClassesThat(resideInAPackage("net.openhft.."));
 
@@ -239,6 +249,20 @@ class ArchitectureTest {
             })
             .should()
             .beFreeOfCycles();
+
+    /** Each class below {@code parent} is in one of its listed packages, and uses none that is listed later. */
+    private static ArchRule layered(String parent, String... suffixes) {
+        List<String> order = Stream.of(suffixes).map(parent::concat).toList();
+        return classes()
+                .that()
+                .resideInAPackage(parent + "..")
+                .should()
+                .resideInAnyPackage(order.toArray(String[]::new))
+                .andShould(onlyHaveDependenciesWhere(describe(
+                        "the target is not later in " + order,
+                        use -> order.indexOf(use.getTargetClass().getPackageName())
+                                <= order.indexOf(use.getOriginClass().getPackageName()))));
+    }
 
     /**
      * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages, and logging.

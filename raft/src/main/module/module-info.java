@@ -32,8 +32,17 @@ module io.balsa.raft {
     exports io.balsa.raft.threads;
     exports io.balsa.raft.tls;
     // The parts of a node, for Balsa's own modules.
-    exports io.balsa.raft.network to
+    exports io.balsa.raft.network.client to
             io.balsa.cap,
+            io.balsa.statemachine;
+    exports io.balsa.raft.network.connection to
+            io.balsa.cap,
+            io.balsa.statemachine;
+    exports io.balsa.raft.network.peer to
+            io.balsa.statemachine;
+    exports io.balsa.raft.network.server to
+            io.balsa.statemachine;
+    exports io.balsa.raft.network.wire to
             io.balsa.statemachine;
     exports io.balsa.raft.client.engine to
             io.balsa.cap,

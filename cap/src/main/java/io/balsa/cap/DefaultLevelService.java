@@ -3,7 +3,7 @@ package io.balsa.cap;
 import com.google.protobuf.ByteString;
 import io.balsa.cap.proto.CapAnswer;
 import io.balsa.cap.proto.CapRequest;
-import io.balsa.raft.network.RaftConnection;
+import io.balsa.raft.network.client.RaftConnection;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;

@@ -7,7 +7,7 @@ import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.network.NettyGroupTransports;
+import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.ForwardingTransport;
 import io.balsa.raft.port.GroupTransports;

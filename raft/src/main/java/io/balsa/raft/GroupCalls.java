@@ -6,7 +6,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;

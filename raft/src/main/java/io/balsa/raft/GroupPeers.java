@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.network.NettyGroupTransports;
+import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.sessions.SessionCommand;
 

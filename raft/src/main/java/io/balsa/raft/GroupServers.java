@@ -4,7 +4,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.client.engine.MemberPoller;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.GroupLinks;
+import io.balsa.raft.network.peer.GroupLinks;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

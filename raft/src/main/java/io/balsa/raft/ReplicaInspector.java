@@ -2,10 +2,10 @@ package io.balsa.raft;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostCalls;
-import io.balsa.raft.network.ClientPurpose;
-import io.balsa.raft.network.GroupSummary;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.network.server.GroupSummary;
+import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.port.ClientResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.network.NettyGroupTransports;
+import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.sessions.GroupSessions;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.network.NettyTransport;
+import io.balsa.raft.network.peer.NettyTransport;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;

@@ -4,9 +4,9 @@ import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.NetworkThreads;
-import io.balsa.raft.network.Tls;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.connection.NetworkThreads;
+import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;

@@ -11,7 +11,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.NettyTransport;
+import io.balsa.raft.network.peer.NettyTransport;
 import io.balsa.raft.port.Transport;
 import io.balsa.testrules.TestTimeouts;
 import java.util.List;

@@ -14,7 +14,7 @@ import java.util.Map;
  */
 @Deprecated(forRemoval = false)
 public final class NettyGroupTransports implements GroupTransports, PeerDirectory {
-    private final io.balsa.raft.network.NettyGroupTransports opened;
+    private final io.balsa.raft.network.peer.NettyGroupTransports opened;
 
     /**
      * Creates transports with a network thread of their own.
@@ -28,7 +28,7 @@ public final class NettyGroupTransports implements GroupTransports, PeerDirector
             Map<NodeId, HostAndPort> peers,
             TransportLimits limits,
             KnownPeers knownPeers) {
-        opened = new io.balsa.raft.network.NettyGroupTransports(self, bind, peers, limits, knownPeers.known);
+        opened = new io.balsa.raft.network.peer.NettyGroupTransports(self, bind, peers, limits, knownPeers.known);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.balsa.raft.assembly;
 
 import io.balsa.raft.adapter.TransportLimits;
-import io.balsa.raft.network.ProcessLimits;
-import io.balsa.raft.network.ServiceLimits;
+import io.balsa.raft.network.connection.ProcessLimits;
+import io.balsa.raft.network.server.ServiceLimits;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.MemoryBudget;
 import java.time.Duration;

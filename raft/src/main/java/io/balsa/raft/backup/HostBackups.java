@@ -4,7 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.files.PortableNames;
-import io.balsa.raft.network.NettyRaftService;
+import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.backup.BackupFile;
 import java.io.IOException;

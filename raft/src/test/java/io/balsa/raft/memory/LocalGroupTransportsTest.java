@@ -1,7 +1,7 @@
 package io.balsa.raft.memory;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.GroupTransportsContract;
+import io.balsa.raft.network.peer.GroupTransportsContract;
 import io.balsa.raft.port.GroupTransports;
 import java.util.Optional;
 

@@ -3,8 +3,8 @@ package io.balsa.raft.memory;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.RecordingReceiver;
-import io.balsa.raft.network.TransportContract;
+import io.balsa.raft.network.peer.RecordingReceiver;
+import io.balsa.raft.network.peer.TransportContract;
 import io.balsa.raft.port.Transport;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

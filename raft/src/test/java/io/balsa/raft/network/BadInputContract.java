@@ -3,6 +3,8 @@ package io.balsa.raft.network;
 import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.network.wire.Handshake;
+import io.balsa.raft.network.wire.ProtocolVersions;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.testrules.TestSeeds;

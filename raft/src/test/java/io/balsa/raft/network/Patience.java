@@ -1,5 +1,7 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.network.server.ServiceLimits;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;

@@ -13,7 +13,7 @@ import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.network.NettyTransport;
+import io.balsa.raft.network.peer.NettyTransport;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.SystemClock;
 import java.time.Duration;

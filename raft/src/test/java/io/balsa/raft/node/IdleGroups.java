@@ -10,7 +10,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
-import io.balsa.raft.network.NettyGroupTransports;
+import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.health.HealthVerdict;
-import io.balsa.raft.network.GroupSummary;
+import io.balsa.raft.network.server.GroupSummary;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;

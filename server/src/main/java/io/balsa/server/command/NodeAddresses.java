@@ -1,7 +1,7 @@
 package io.balsa.server.command;
 
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.network.PinnedHost;
+import io.balsa.raft.network.connection.PinnedHost;
 import io.balsa.raft.port.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,9 +1,9 @@
 package io.balsa.server.demo;
 
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.NetworkThreads;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.support.JarCluster;

@@ -83,7 +83,7 @@ class ServerLogTest {
     void ofTopicsThatAreNotListedOnlyWarningsAreLogged() {
         set(of(Map.of(LogTopic.RAFT, Optional.empty(), LogTopic.NETWORK, Optional.of("debug"))));
         assertThat(levelOf("io.balsa.raft.node.RaftNode")).isEqualTo(Level.INFO);
-        assertThat(levelOf("io.balsa.raft.network.Listener")).isEqualTo(Level.DEBUG);
+        assertThat(levelOf("io.balsa.raft.network.connection.Listener")).isEqualTo(Level.DEBUG);
         assertThat(levelOf("io.balsa.discovery.Pool")).isEqualTo(Level.WARN);
         assertThat(levelOf("another.library")).isEqualTo(Level.INFO);
     }
@@ -91,7 +91,7 @@ class ServerLogTest {
     @Test
     void withLevelsAloneTheOtherTopicsKeepTheirs() {
         set(of(Map.of(LogTopic.NETWORK, Optional.of("debug"), LogTopic.STORAGE, Optional.of("error"))));
-        assertThat(levelOf("io.balsa.raft.network.Listener")).isEqualTo(Level.DEBUG);
+        assertThat(levelOf("io.balsa.raft.network.connection.Listener")).isEqualTo(Level.DEBUG);
         assertThat(levelOf("io.balsa.raft.storage.log.LogRecovery")).isEqualTo(Level.ERROR);
         assertThat(levelOf("io.balsa.discovery.Pool")).isEqualTo(Level.INFO);
     }

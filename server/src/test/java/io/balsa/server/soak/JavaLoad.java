@@ -9,8 +9,8 @@ import static java.time.Duration.ofSeconds;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.support.Cli;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;

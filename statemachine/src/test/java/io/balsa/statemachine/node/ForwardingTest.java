@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.NetworkThreads;
-import io.balsa.raft.network.ServiceConnectionLimits;
-import io.balsa.raft.network.Tls;
+import io.balsa.raft.network.client.NettyRaftService;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.network.connection.NetworkThreads;
+import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;

@@ -2,7 +2,7 @@ package io.balsa.statemachine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.network.NettyServiceServer;
+import io.balsa.raft.network.server.NettyServiceServer;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.network.NettyServiceServer;
+import io.balsa.raft.network.server.NettyServiceServer;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.raft.port.ClientRequest;

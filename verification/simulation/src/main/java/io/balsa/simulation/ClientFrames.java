@@ -1,7 +1,7 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.network.ClientCodec;
-import io.balsa.raft.network.MalformedFrameException;
+import io.balsa.raft.network.wire.ClientCodec;
+import io.balsa.raft.network.wire.MalformedFrameException;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 

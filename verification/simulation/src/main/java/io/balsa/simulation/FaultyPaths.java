@@ -2,7 +2,7 @@ package io.balsa.simulation;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.Session;

@@ -1,8 +1,8 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.Forwarder;
-import io.balsa.raft.network.RaftConnection;
+import io.balsa.raft.network.client.RaftConnection;
+import io.balsa.raft.network.server.Forwarder;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;

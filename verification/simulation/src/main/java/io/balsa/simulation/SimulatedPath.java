@@ -1,11 +1,11 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.client.Timer;
-import io.balsa.raft.network.LinkConnection;
-import io.balsa.raft.network.LinkLoop;
-import io.balsa.raft.network.PendingRequest;
-import io.balsa.raft.network.ServerLink;
-import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.client.LinkConnection;
+import io.balsa.raft.network.client.LinkLoop;
+import io.balsa.raft.network.client.PendingRequest;
+import io.balsa.raft.network.client.ServerLink;
+import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;

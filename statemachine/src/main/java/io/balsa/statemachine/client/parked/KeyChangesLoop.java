@@ -1,7 +1,7 @@
 package io.balsa.statemachine.client.parked;
 
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.network.ClientCluster;
+import io.balsa.raft.network.client.ClientCluster;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.features.KeyPages;

@@ -9,7 +9,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
-import io.balsa.raft.network.ConnectFailure;
+import io.balsa.raft.network.connection.ConnectFailure;
 import io.balsa.statemachine.session.CounterOverflowException;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.SessionExpiredException;

@@ -1,0 +1,108 @@
+package io.balsa.raft.network.peer;
+
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.connection.IdleCheck;
+import io.balsa.raft.network.connection.RefusalLog;
+import io.balsa.raft.network.wire.Frames;
+import io.balsa.raft.network.wire.MalformedFrameException;
+import io.balsa.raft.network.wire.PeerCodec;
+import io.balsa.raft.proto.PeerFrame;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.io.IOException;
+
+/** The last handler of a connection that a peer opened to this server. It receives the messages of that peer, for all groups. */
+// The handlers of the connection notice when a write or a close fails.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements PeerGate.Session {
+    /** Receives the messages, on the event loop. Must not block. */
+    @FunctionalInterface
+    interface Receiver {
+        /** Messages that can't be processed now may be dropped, since Raft sends newer ones later. */
+        void onMessage(String group, Message message);
+
+        /** The peer is alive, and describes itself and the data directories that it knows. */
+        default void onKeepAlive(PeerFrame.KeepAlive news) throws MalformedFrameException {}
+
+        /** The peer sent a message that is not of Raft; see {@link NettyMemberMessages}. */
+        default void onMemberMessage(PeerFrame.MemberMessage message) {}
+    }
+
+    private static final PeerFrame KEEP_ALIVE_REPLY = PeerFrame.newBuilder()
+            .setKeepAlive(PeerFrame.KeepAlive.getDefaultInstance())
+            .build();
+
+    private final NodeId self;
+    private final NodeId peer;
+    private final Receiver receiver;
+    private final RefusalLog refusals;
+    private volatile long lastReadNanos = System.nanoTime();
+
+    InboundPeer(NodeId self, NodeId peer, Receiver receiver, RefusalLog refusals) {
+        this.self = self;
+        this.peer = peer;
+        this.receiver = receiver;
+        this.refusals = refusals;
+    }
+
+    @Override
+    public long lastReadNanos() {
+        return lastReadNanos;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws MalformedFrameException {
+        if (!context.channel().isActive()) {
+            return;
+        }
+        lastReadNanos = System.nanoTime();
+        PeerCodec.Received received = PeerCodec.decode(bytes);
+        if (received.message() != null) {
+            deliver(received.group(), received.message());
+        } else if (received.memberMessage() != null) {
+            receiver.onMemberMessage(received.memberMessage());
+        } else {
+            receiver.onKeepAlive(received.keepAlive());
+            if (context.channel().isWritable()) {
+                context.writeAndFlush(Frames.encode(context.alloc(), KEEP_ALIVE_REPLY));
+            }
+        }
+    }
+
+    private void deliver(String group, Message message) throws MalformedFrameException {
+        // The handshake has identified the peer. It must not send messages under the id of another server.
+        if (!isOn(peer, message.from(), group) || !isOn(self, message.to(), group)) {
+            throw new MalformedFrameException("a message from " + message.from() + " to " + message.to());
+        }
+        receiver.onMessage(group, message);
+    }
+
+    /** One of many groups may have a later replica on a server; see {@link NettyGroupTransports#hostReplicas}. */
+    private static boolean isOn(NodeId server, NodeId member, String group) {
+        return member.equals(server) || (!group.isEmpty() && member.name().equals(server.value()));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == IdleCheck.SILENT) {
+            context.close();
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (failure instanceof MalformedFrameException) {
+            refusals.warn(
+                    peer.value(),
+                    "MALFORMED",
+                    "closed a connection of node " + peer + ": it sent " + failure.getMessage());
+        } else if (!(failure instanceof IOException)) {
+            refusals.warn(peer.value(), "FAILED", "closed a connection of node " + peer + ": " + failure);
+        }
+        context.close();
+    }
+}

@@ -1,0 +1,103 @@
+package io.balsa.raft.network.peer;
+
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.network.connection.IdleCheck;
+import io.balsa.raft.network.wire.FrameChecks;
+import io.balsa.raft.network.wire.Frames;
+import io.balsa.raft.network.wire.MalformedFrameException;
+import io.balsa.raft.proto.PeerFrame;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The last handler of a connection that this server opened to a peer. It sends keep-alives and notices when the connection breaks. The
+ * peer sends nothing on it but answers to these keep-alives.
+ */
+// The handlers of the connection notice when a write or a close fails.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
+    private static final Log LOG = Log.of(OutboundPeer.class);
+
+    /** With several keep-alives in each timeout, the connection survives if a pause of one server delays some of them. */
+    private static final int KEEP_ALIVES_PER_TIMEOUT = 4;
+
+    private final PeerConnections all;
+    private final PeerConnection connection;
+    private final long connectedNanos = System.nanoTime();
+    private ScheduledFuture<?> keepAlive;
+
+    OutboundPeer(PeerConnections all, PeerConnection connection) {
+        this.all = all;
+        this.connection = connection;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        long period = Math.max(1, all.limits().idleTimeoutMillis() / KEEP_ALIVES_PER_TIMEOUT);
+        keepAlive =
+                context.executor().scheduleAtFixedRate(() -> sendKeepAlive(context), 0, period, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        keepAlive.cancel(false);
+    }
+
+    /**
+     * Sends one even while many bytes wait. That may last for longer than the timeout, and without an answer this
+     * server would close a connection that works.
+     */
+    private void sendKeepAlive(ChannelHandlerContext context) {
+        context.writeAndFlush(Frames.encode(context.alloc(), all.keepAlive()));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws MalformedFrameException {
+        PeerFrame frame = Frames.decode(PeerFrame.parser(), bytes);
+        FrameChecks.require(frame.hasKeepAlive(), "a message on a connection that this server opened");
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (context.channel().isWritable()) {
+            connection.outbox().drain();
+            all.memberMessages().writable(connection.peer());
+        }
+        context.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == IdleCheck.SILENT) {
+            LOG.debug("node {} is silent: closing the connection", connection.peer());
+            context.close();
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        Channel channel = context.channel();
+        connection.lost(channel, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectedNanos));
+        context.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (failure instanceof MalformedFrameException) {
+            all.refusals()
+                    .warn(
+                            connection.peer().value(),
+                            "MALFORMED",
+                            "closed the connection to node " + connection.peer() + ": it sent " + failure.getMessage());
+        } else {
+            LOG.debug("the connection to node {} failed", connection.peer(), failure);
+        }
+        context.close();
+    }
+}

@@ -1,0 +1,118 @@
+package io.balsa.raft.network.server;
+
+import io.balsa.raft.network.server.TieredShare.Tier;
+import io.balsa.raft.network.wire.RequestKind;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.RaftService;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Admits the requests of one {@link ClientConnection} within its limits, and holds them until their last response. Used on the event loop. */
+final class AdmittedRequests {
+    /** So many small keep-alives and releases of each client are admitted whatever the other clients hold. */
+    private static final int GUARANTEED_REQUESTS = 2;
+
+    private final ClientCapacity capacity;
+    private final int maxPerKind;
+    private final Map<Long, ClientRequest> requests = new HashMap<>();
+
+    /** The number of requests per {@link RequestKind}. */
+    private final int[] counts = new int[RequestKind.values().length];
+
+    /** On a shared connection, the group of each request that is no command, since a read may run again later. */
+    private final Map<Long, RaftService> groups = new HashMap<>();
+
+    AdmittedRequests(ClientCapacity capacity, int maxPerKind) {
+        this.capacity = capacity;
+        this.maxPerKind = maxPerKind;
+    }
+
+    /**
+     * Adds a request, and charges its {@link ClientCapacity#requestBytes}, which the caller releases with the response.
+     *
+     * @param gathered null if the frame has arrived in one read; otherwise it may have the charge already
+     * @return the rejection, if the request exceeds a limit
+     */
+    Optional<ClientResponse.Busy> admit(long id, ClientRequest request, int size, IncomingFrame gathered) {
+        RequestKind kind = RequestKind.of(request);
+        if (counts[kind.place()] >= maxPerKind) {
+            return Optional.of(new ClientResponse.Busy("this connection has " + maxPerKind
+                    + " requests in flight, which is its limit; a retry can succeed"));
+        }
+        if ((gathered == null || gathered.takeCharge() == 0) && !tryCharge(request, kind, size)) {
+            return Optional.of(capacity.requests().exhausted());
+        }
+        requests.put(id, request);
+        counts[kind.place()]++;
+        return Optional.empty();
+    }
+
+    private boolean tryCharge(ClientRequest request, RequestKind kind, int size) {
+        TieredShare share = capacity.requests();
+        long bytes = capacity.requestBytes(size);
+        if (size > TieredShare.LARGE_BYTES) {
+            return share.tryCharge(Tier.LARGE, bytes);
+        }
+        if (!RequestKind.isReserved(request)) {
+            return share.tryCharge(Tier.SMALL, bytes);
+        }
+        if (size <= IncomingFrame.SMALL_BYTES && counts[kind.place()] < GUARANTEED_REQUESTS) {
+            share.charge(bytes);
+            return true;
+        }
+        return share.tryCharge(Tier.RESERVED, bytes);
+    }
+
+    /** Null if no request has this id. */
+    ClientRequest get(long id) {
+        return requests.get(id);
+    }
+
+    void setGroup(long id, RaftService group) {
+        groups.put(id, group);
+    }
+
+    Optional<RaftService> groupOf(long id) {
+        return Optional.ofNullable(groups.get(id));
+    }
+
+    boolean isEmpty() {
+        return requests.isEmpty();
+    }
+
+    void forEach(BiConsumer<Long, ClientRequest> action) {
+        requests.forEach(action);
+    }
+
+    /** Has the service forget the query of a watch. Its last response follows. */
+    void endWatch(long id) {
+        endWatch(requests.get(id));
+    }
+
+    private static void endWatch(ClientRequest request) {
+        if (request instanceof ClientRequest.Read read && read.isWatched()) {
+            read.watcher().end();
+        }
+    }
+
+    /** Removes a request that is here. */
+    void remove(long id) {
+        ClientRequest request = requests.remove(id);
+        if (!groups.isEmpty()) {
+            groups.remove(id);
+        }
+        counts[RequestKind.of(request).place()]--;
+        endWatch(request);
+    }
+
+    /** The client has disconnected. */
+    void clear() {
+        List<ClientRequest> unanswered = List.copyOf(requests.values());
+        requests.clear();
+        unanswered.forEach(AdmittedRequests::endWatch);
+    }
+}

@@ -1,0 +1,75 @@
+package io.balsa.raft.network.server;
+
+import io.balsa.raft.network.connection.HandshakeAcceptor;
+import io.balsa.raft.network.wire.Frames;
+import io.balsa.raft.network.wire.Handshake;
+import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.port.ClientRefusedException;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Credentials;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.proto.Hello;
+import io.balsa.raft.tls.PeerCertificate;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gathers what a port knows of a client: its address, its certificate and its credentials.
+ *
+ * <p>A client is a member of the cluster if it has connected to the port for nodes. It is also one if it shows the certificate of a node at
+ * the port for clients: a certificate that is valid for servers, and whose common name is that of a member. The use alone proves
+ * nothing, since many authorities issue all certificates for servers and clients. A client with credentials is the user whom they name.
+ */
+public final class ClientIdentities {
+    /** Set for a client at the port for nodes that has not shown the certificate of one. */
+    public static final AttributeKey<Boolean> IS_OUTSIDER = AttributeKey.valueOf(ClientIdentities.class, "outsider");
+
+    private ClientIdentities() {}
+
+    /**
+     * A client of the port for nodes. With TLS, that port has checked its certificate. Without TLS, only a firewall keeps others out. Only here
+     * may a connection say whose requests it carries.
+     */
+    static ClientIdentity atPortForNodes(Hello hello, Channel channel) {
+        if (channel.hasAttr(IS_OUTSIDER)) {
+            return ClientIdentity.anonymous(HandshakeAcceptor.hostOf(channel));
+        }
+        return hello.getForwardedFor().isEmpty()
+                ? ClientIdentity.member(HandshakeAcceptor.hostOf(channel))
+                : new ClientIdentity(
+                        Frames.printable(hello.getForwardedFor()), Optional.empty(), true, Optional.empty(), true);
+    }
+
+    /**
+     * A client of the port for clients.
+     *
+     * @param node tells the members of the cluster
+     * @return fails with {@link ClientRefusedException} if the node does not know the members yet
+     * @throws IllegalArgumentException if the credentials can't be those of any user
+     */
+    static CompletableFuture<ClientIdentity> atPortForClients(Hello hello, Channel channel, RaftService node) {
+        String host = HandshakeAcceptor.hostOf(channel);
+        Optional<Credentials> credentials = Handshake.credentials(hello);
+        Optional<PeerCertificate> certificate = HandshakeAcceptor.certificateOf(channel);
+        Optional<String> name = certificate.flatMap(PeerCertificate::commonName);
+        if (credentials.isEmpty() && name.isPresent() && certificate.get().mayBeOfNode()) {
+            return isMember(node, name.get())
+                    .thenApply(isMember -> new ClientIdentity(host, name, isMember, Optional.empty()));
+        }
+        return CompletableFuture.completedFuture(new ClientIdentity(host, name, false, credentials));
+    }
+
+    private static CompletableFuture<Boolean> isMember(RaftService node, String name) {
+        return node.submit(new ClientRequest.Status()).thenApply(response -> {
+            if (response instanceof ClientResponse.Unavailable unavailable) {
+                throw new ClientRefusedException(unavailable.reason(), true);
+            }
+            return response instanceof ClientResponse.Status answered
+                    && answered.status().configuration().members().stream()
+                            .anyMatch(member -> member.name().equals(name));
+        });
+    }
+}

@@ -1,0 +1,37 @@
+package io.balsa.raft.network.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.network.connection.NetworkThreads;
+import io.balsa.raft.network.connection.Tls;
+import io.balsa.raft.network.wire.FrameBatch;
+import io.balsa.raft.network.wire.ProtocolVersions;
+import io.balsa.raft.proto.Hello;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A client's connection to a server, which shares its thread's batch of frames with others. */
+class ServerConnectionTest {
+    @Test
+    void aClosedConnectionLeavesNoFramesForTheNextOne() {
+        try (NetworkThreads threads = NetworkThreads.create("test", 1)) {
+            ServerDialer dialer = new ServerDialer(
+                    HostAndPort.parse("127.0.0.1:1"),
+                    ClientCluster.named("test"),
+                    Hello.getDefaultInstance(),
+                    Optional.empty(),
+                    ServiceConnectionLimits.DEFAULT,
+                    ProtocolVersions.CURRENT,
+                    Tls.NONE,
+                    threads);
+            // It never connects, and so has no events.
+            ServerConnection connection = new ServerConnection(dialer, null, false);
+            connection.ping(0);
+            assertThat(FrameBatch.ofThread().size()).isPositive();
+
+            connection.close();
+            assertThat(FrameBatch.ofThread().size()).isZero();
+        }
+    }
+}

@@ -166,6 +166,19 @@ class ArchitectureTest {
     static final ArchRule NETWORK_KNOWS_NO_NODE =
             ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE + ".metadata", PROTO, TLS, HEAP, NETWORK);
 
+    /** Servers forward requests as clients, and the port for peers also serves the clients of groups. */
+    @ArchTest
+    static final ArchRule NETWORK_IS_LAYERED =
+            layered(NETWORK, "", ".wire", ".connection", ".client", ".server", ".peer");
+
+    @ArchTest
+    static final ArchRule ONLY_CONNECTIONS_KNOW_NETTYS_SOCKETS_AND_TLS = noClasses()
+            .that()
+            .resideOutsideOfPackage(NETWORK + ".connection")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.netty.bootstrap..", "io.netty..nio..", "io.netty..epoll..", "io.netty.handler..");
+
     @ArchTest
     static final ArchRule MEMORY_KNOWS_NO_NETWORK =
             ours(MEMORY, CORE, PORT, STORAGE + ".log", STORAGE + ".snapshot", MEMORY);

@@ -22,7 +22,8 @@
  * </ul>
  *
  * <p>If an application says that its continuations are quick, they run on the home thread too, between the turns. They may block: {@link
- * io.balsa.raft.network.connection.NetworkThreads#callbacks} replaces the thread then. So a task must not remember on which thread it was created.
+ * io.balsa.raft.network.connection.NetworkThreads#callbacks} replaces the thread then. So a task must not remember
+ * on which thread it was created.
  *
  * <p>The state of a {@code RaftGroup} begins and stays away from the home thread, unless it is declared to be quick. For other tasks, the
  * first turn that hangs still runs on the home thread. Heartbeats of all nodes on that thread stop until it ends, and other

@@ -126,9 +126,9 @@ public final class NettyRaftService implements RaftConnection {
     }
 
     /**
-     * A connection to one group of a server, at the port that the server has for the other servers; see {@code GroupClients}. There may
-     * be many groups, so the connection closes after a time without requests, and the next request opens it again. The threads are
-     * shared, and this object does not close them.
+     * A connection to one group of a server, at the port that the server has for the other servers; see
+     * {@code GroupClients}. There may be many groups, so the connection closes after a time without requests, and the
+     * next request opens it again. The threads are shared, and this object does not close them.
      */
     public NettyRaftService(
             HostAndPort address,

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The first frames of every connection, see {@code handshake.proto}: the part that clients and servers share. {@code PeerHandshake} has the
- * rest.
+ * The first frames of every connection, see {@code handshake.proto}: the part that clients and servers share.
+ * {@code PeerHandshake} has the rest.
  */
 public final class Handshake {
     public static final int MAX_FRAME_BYTES = TransportLimits.MIN_FRAME_BYTES;

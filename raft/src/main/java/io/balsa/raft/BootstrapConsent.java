@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * list, and records to whom. A group can only be running on hosts that got this consent. So a later list is safe if it includes all of them:
  * it needs their consent in turn, and those that have data reject it.
  */
-final class BootstrapConsent {
+public final class BootstrapConsent {
     /** Takes the place of a group's name in the record of {@link #doubt}. No group can have it. */
     private static final String DOUBTED = "+doubted";
 
@@ -38,7 +38,7 @@ final class BootstrapConsent {
      * @param hasDirectory whether the data directory has a part for a group
      * @param whyTaken why the catalog rules out that a host bootstraps a group from its member list, if it does
      */
-    BootstrapConsent(
+    public BootstrapConsent(
             NodeSettings settings,
             Predicate<String> hasDirectory,
             BiFunction<String, NodeId, Optional<String>> whyTaken) {

@@ -31,18 +31,18 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Lets a group of {@link RaftGroups} bootstrap only with the {@linkplain BootstrapConsent consent} of all its initial members. A node counts an
- * accepted connection as consent, but all groups share their connections. So this class asks each host about the group itself, and withholds
- * the connection from the node until then.
+ * Lets a group of {@code RaftGroups} bootstrap only with the {@linkplain BootstrapConsent consent} of all its initial
+ * members. A node counts an accepted connection as consent, but all groups share their connections. So this class asks
+ * each host about the group itself, and withholds the connection from the node until then.
  *
  * <p>A message is text: its kind, the group, and the members or the objection. One thread handles them all.
  */
-final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver {
+public final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver {
     private static final Log LOG = Log.of(GroupBootstraps.class);
     private static final String TOPIC = "group-bootstrap";
 
     /** The command format that a host announces if it responds on this topic. Earlier versions announce none. */
-    static final int FORMAT = 1;
+    public static final int FORMAT = 1;
 
     private static final long RETRY_MILLIS = 500;
     private static final int MAX_QUEUED_MESSAGES = 16 << 10;
@@ -72,7 +72,7 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
 
     // The retries run until this object is closed.
     @SuppressWarnings("FutureReturnValueIgnored")
-    GroupBootstraps(
+    public GroupBootstraps(
             NodeSettings settings,
             NettyGroupTransports transports,
             BootstrapConsent consent,
@@ -100,7 +100,7 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
      *
      * @param group its name in messages
      */
-    void prepare(String group, CatalogEntry entry, NodeData.Storage storage) {
+    public void prepare(String group, CatalogEntry entry, NodeData.Storage storage) {
         Set<NodeId> needed = entry.usesMemberList() ? consent.start(group, storage) : Set.of();
         prepared.put(
                 group,

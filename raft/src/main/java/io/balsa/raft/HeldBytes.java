@@ -16,7 +16,7 @@ import java.util.List;
  * Keeps written bytes in memory until they are passed on. It grows by adding arrays, so that a large state is not
  * copied repeatedly. Closing it does nothing, because an application may close a stream that wraps this one.
  */
-final class HeldBytes extends OutputStream {
+public final class HeldBytes extends OutputStream {
     private static final int FIRST_PIECE = 8 << 10;
     /** Small enough for the garbage collector to treat it like any other array. */
     private static final int LARGEST_PIECE = 256 << 10;
@@ -51,12 +51,12 @@ final class HeldBytes extends OutputStream {
         }
     }
 
-    long size() {
+    public long size() {
         return full.stream().mapToLong(each -> each.length).sum() + length;
     }
 
     /** Reads all bytes from the beginning, and keeps them. Nothing may be written in the meantime. */
-    InputStream open() {
+    public InputStream open() {
         List<InputStream> pieces = new ArrayList<>();
         full.forEach(each -> pieces.add(new ByteArrayInputStream(each)));
         pieces.add(new ByteArrayInputStream(piece, 0, length));

@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** A state that was written during the cut, or the reason why that failed. */
-final class HeldSnapshot implements StateMachine.Snapshot {
+public final class HeldSnapshot implements StateMachine.Snapshot {
     private final long index;
     private final IOException failure;
     private final SpillingOutput bytes;
 
     /** @param failure null if there is none */
-    HeldSnapshot(long index, SpillingOutput bytes, IOException failure) {
+    public HeldSnapshot(long index, SpillingOutput bytes, IOException failure) {
         this.index = index;
         this.bytes = bytes;
         this.failure = failure;

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Spreads the leaders of many groups over their hosts. Each host announces how many it leads, and hands some to followers that lead clearly
  * fewer and have the same priority. A host that announces nothing gets none. Thread-safe.
  */
-final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
+public final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
     private static final String TOPIC = "group-leaders";
     private static final int WANTS_NONE = -1;
 
@@ -32,17 +32,17 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
     private long leaderlessPercent;
     private boolean isClosed;
 
-    LeaderBalance(MemberMessages messages, LeaderPriorities priorities) {
+    public LeaderBalance(MemberMessages messages, LeaderPriorities priorities) {
         this.messages = messages;
         this.priorities = priorities;
     }
 
-    void begin() {
+    public void begin() {
         messages.receive(TOPIC, this);
     }
 
     /** Called once a second. */
-    synchronized void round() {
+    public synchronized void round() {
         if (isClosed) {
             return;
         }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * hosts announce theirs to each other. A preferred follower claims the leadership itself, because only it knows when its state has caught up.
  * Thread-safe.
  */
-final class LeaderPriorities implements MemberMessages.Receiver {
+public final class LeaderPriorities implements MemberMessages.Receiver {
     private static final Log LOG = Log.of(LeaderPriorities.class);
     private static final String TOPIC = "group-priority";
 
@@ -58,24 +58,26 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         this.options = options;
     }
 
-    static LeaderPriorities over(MemberMessages messages, RaftOptions options) {
+    public static LeaderPriorities over(MemberMessages messages, RaftOptions options) {
         LeaderPriorities priorities = new LeaderPriorities(messages, options);
         messages.receive(TOPIC, priorities);
         return priorities;
     }
 
     /**
+     * Adds this host's member of a group.
+     *
      * @param priority in this group; it may differ from the host's
      * @param heartbeats empty if the group never sleeps
      */
-    Member add(String group, RaftNode node, int priority, Optional<HostHeartbeats.Replica> heartbeats) {
+    public Member add(String group, RaftNode node, int priority, Optional<HostHeartbeats.Replica> heartbeats) {
         Member member = new Member(group, node, priority, heartbeats);
         groups.put(group, member);
         return member;
     }
 
     /** Called once a second. */
-    void claimPreferred() {
+    public void claimPreferred() {
         claims.run();
     }
 
@@ -141,7 +143,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
     }
 
     /** This host's member of one group. Close it before the node. */
-    final class Member implements AutoCloseable {
+    public final class Member implements AutoCloseable {
         private final String group;
         private final RaftNode node;
         private final int priority;

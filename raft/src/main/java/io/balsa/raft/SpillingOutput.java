@@ -7,18 +7,18 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongPredicate;
 
 /** Holds the output of a state in memory up to a bound, and streams it to the disk beyond that. Closing it does nothing, as for {@link HeldBytes}. */
-final class SpillingOutput extends OutputStream {
+public final class SpillingOutput extends OutputStream {
     /** A snapshot up to this size never waits for the disk. */
-    static final int SMALL_BYTES = 4 << 20;
+    public static final int SMALL_BYTES = 4 << 20;
 
     /** What the snapshots of a process may hold beyond that even in a tight heap: a sixteenth of the heap, in units of {@link #SMALL_BYTES}. */
-    static final Semaphore HEAP_SHARE =
+    public static final Semaphore HEAP_SHARE =
             new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16 / SMALL_BYTES));
 
     private static final int CHUNK_BYTES = 256 << 10;
 
     /** Returns the same stream at each call. */
-    interface Disk {
+    public interface Disk {
         OutputStream output() throws IOException;
     }
 
@@ -35,19 +35,19 @@ final class SpillingOutput extends OutputStream {
     private IOException failure;
 
     /** @param fitsHeap whether so many bytes may stay in memory although the share is used up */
-    SpillingOutput(Semaphore share, LongPredicate fitsHeap, Disk disk) {
+    public SpillingOutput(Semaphore share, LongPredicate fitsHeap, Disk disk) {
         this.fitsHeap = fitsHeap;
         this.share = share;
         this.disk = disk;
     }
 
     /** For a caller that offers no disk. */
-    static SpillingOutput unbounded() {
+    public static SpillingOutput unbounded() {
         return bounded(Integer.MAX_VALUE);
     }
 
     /** Fails once the output is no longer small. */
-    static SpillingOutput onlySmall() {
+    public static SpillingOutput onlySmall() {
         return bounded(0);
     }
 
@@ -95,7 +95,7 @@ final class SpillingOutput extends OutputStream {
     }
 
     /** All bytes, if there are at most {@link #SMALL_BYTES}. */
-    Optional<HeldBytes> small() {
+    public Optional<HeldBytes> small() {
         return isSmall ? Optional.of(held) : Optional.empty();
     }
 

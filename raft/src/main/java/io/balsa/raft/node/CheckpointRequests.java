@@ -15,7 +15,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /** The followers that wait for a checkpoint of a state on disk. Used by {@link SnapshotTransfer} only. */
-final class CheckpointRequests {
+public final class CheckpointRequests {
     /** How often to check whether the log has outgrown a request, or a backoff has expired. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -44,18 +44,22 @@ final class CheckpointRequests {
     /** A follower that rejects or ignores every checkpoint must not keep the leader's store busy. */
     private final Map<NodeId, Backoff> backoffs = new TreeMap<>();
 
-    CheckpointRequests(Checkpoints checkpoints, Signal wakeup) {
+    public CheckpointRequests(Checkpoints checkpoints, Signal wakeup) {
         this.checkpoints = checkpoints;
         this.wakeup = wakeup;
     }
 
-    /** @param snapshotIndex the leader keeps the entries after it until this transfer ends */
-    void add(Ready.Send send, long snapshotIndex) {
+    /**
+     * Adds a follower that needs a checkpoint.
+     *
+     * @param snapshotIndex the leader keeps the entries after it until this transfer ends
+     */
+    public void add(Ready.Send send, long snapshotIndex) {
         waiting.put(send.peer(), new Requested(send, snapshotIndex));
     }
 
     /** Passes on the checkpoints that are ready. */
-    void poll(long nowNanos, BiConsumer<Ready.Send, SnapshotStorage.Source> ready) {
+    public void poll(long nowNanos, BiConsumer<Ready.Send, SnapshotStorage.Source> ready) {
         for (Requested request : List.copyOf(waiting.values())) {
             Backoff backoff = backoffs.get(request.send.peer());
             if (request.source == null && (backoff == null || nowNanos - backoff.sinceNanos() >= backoff.nanos())) {
@@ -70,42 +74,46 @@ final class CheckpointRequests {
     }
 
     /** The followers that have waited for so long that the log can't keep their entries. */
-    List<NodeId> outgrown(LongPredicate isObsolete) {
+    public List<NodeId> outgrown(LongPredicate isObsolete) {
         return waiting.values().stream()
                 .filter(request -> isObsolete.test(request.snapshotIndex))
                 .map(request -> request.send.peer())
                 .toList();
     }
 
-    void backOff(NodeId follower, long nowNanos) {
+    public void backOff(NodeId follower, long nowNanos) {
         Backoff last = backoffs.get(follower);
         long nanos = last == null ? MIN_BACKOFF_NANOS : Math.min(MAX_BACKOFF_NANOS, 2 * last.nanos());
         backoffs.put(follower, new Backoff(nowNanos, nanos));
     }
 
-    /** @param blamesSender see {@link CheckpointBlame} */
-    void rejectedBy(NodeId follower, boolean blamesSender, long nowNanos) {
+    /**
+     * Notes that a follower can't use its checkpoint.
+     *
+     * @param blamesSender see {@link CheckpointBlame}
+     */
+    public void rejectedBy(NodeId follower, boolean blamesSender, long nowNanos) {
         backOff(follower, nowNanos);
         if (blamesSender) {
             checkpoints.rejectedBy(follower);
         }
     }
 
-    void acceptedBy(NodeId follower) {
+    public void acceptedBy(NodeId follower) {
         backoffs.remove(follower);
         checkpoints.accepted();
     }
 
-    boolean hasWaiting() {
+    public boolean hasWaiting() {
         return !waiting.isEmpty();
     }
 
-    long idleNanos() {
+    public long idleNanos() {
         return waiting.isEmpty() ? Long.MAX_VALUE : POLL_NANOS;
     }
 
     /** Withdraws the requests of these transfers. */
-    void cancel(Predicate<Ready.Send> those) {
+    public void cancel(Predicate<Ready.Send> those) {
         for (Requested request : List.copyOf(waiting.values())) {
             if (those.test(request.send)) {
                 waiting.remove(request.send.peer());
@@ -116,7 +124,7 @@ final class CheckpointRequests {
         }
     }
 
-    void close() {
+    public void close() {
         checkpoints.stop();
         cancel(send -> true);
     }

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
  * bottleneck, and then half of it waits there. A LAN's round trip is too short to bridge a thread's delays, so the
  * window also covers half an election timeout, with up to four full chunks.
  */
-final class ChunkWindow {
+public final class ChunkWindow {
     /** A window has at least this many chunks. Followers of every release can queue twice as many full ones. */
-    static final int MIN_CHUNKS = 4;
+    public static final int MIN_CHUNKS = 4;
 
     /** With chunks of 256 KiB, this sustains the default rate limit at a round trip of 50 ms. */
-    static final int MAX_CHUNKS = 14;
+    public static final int MAX_CHUNKS = 14;
 
     private static final long MIN_BYTES = 128 << 10;
 
@@ -45,7 +45,7 @@ final class ChunkWindow {
     private long maxSentOffset;
 
     /** @param memoryBytes lowers the largest window, but not below {@link #MIN_CHUNKS} */
-    ChunkWindow(int maxChunkBytes, long memoryBytes, Duration electionTimeout) {
+    public ChunkWindow(int maxChunkBytes, long memoryBytes, Duration electionTimeout) {
         this.maxChunkBytes = maxChunkBytes;
         lanBytes = (long) MIN_CHUNKS * maxChunkBytes;
         minBytes = Math.min(MIN_BYTES, lanBytes);

@@ -20,17 +20,17 @@ import java.util.zip.CRC32C;
  * Stores the parts of a leader's snapshot, answers which part comes next, and verifies the whole snapshot at the end. A complete snapshot
  * must be installed before the next one is received. Used by {@link SnapshotTransfer} only.
  */
-final class SnapshotReceiver implements AutoCloseable {
+public final class SnapshotReceiver implements AutoCloseable {
     /** In place of an offset: the store can't use the checkpoint. Earlier versions ignore an offset beyond the end. */
-    static final long REJECTED = Long.MAX_VALUE;
+    public static final long REJECTED = Long.MAX_VALUE;
 
     /** The same, if the leader should not hand over; see {@link CheckpointBlame}. */
-    static final long REJECTED_WITHOUT_BLAME = REJECTED - 1;
+    public static final long REJECTED_WITHOUT_BLAME = REJECTED - 1;
 
     private static final Log LOG = Log.of(SnapshotReceiver.class);
 
     /** A transfer may fail only at its end, as on a disk that is nearly full. From any thread. */
-    final RepeatedFailure storing;
+    public final RepeatedFailure storing;
 
     private final SnapshotStorage storage;
     private final Signal wakeup;
@@ -50,7 +50,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private SnapshotDescription rejected;
 
     /** @param wakeup signalled when {@link #poll} has a result */
-    SnapshotReceiver(SnapshotStorage storage, Clock clock, Signal wakeup) {
+    public SnapshotReceiver(SnapshotStorage storage, Clock clock, Signal wakeup) {
         this.blame = new CheckpointBlame(clock);
         this.storage = storage;
         this.storing = new RepeatedFailure(clock::nanoTime, Duration.ofMinutes(1));
@@ -58,7 +58,7 @@ final class SnapshotReceiver implements AutoCloseable {
     }
 
     /** The report to the core, once the store has tried a checkpoint. */
-    Optional<Input> poll() {
+    public Optional<Input> poll() {
         return validation != null && validation.isValid().isDone() ? take(validation.lastPart()) : Optional.empty();
     }
 
@@ -67,7 +67,7 @@ final class SnapshotReceiver implements AutoCloseable {
      *
      * @return the report to the core; empty if the disk failed, so that the leader sends the part again later
      */
-    Optional<Input> take(Message.InstallSnapshot part) {
+    public Optional<Input> take(Message.InstallSnapshot part) {
         if (validation != null && !validation.isValid().isDone()) {
             return part.snapshot().equals(description)
                     ? Optional.of(stored(part, description.sizeBytes()))

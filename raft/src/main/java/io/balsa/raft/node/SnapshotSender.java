@@ -11,10 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
- * Sends one snapshot to one follower, in parts. It first asks how much the follower has, and then has a {@link ChunkWindow} in flight. After a
- * lost part it continues where the follower is. It asks again if no answer comes for a second. Used by {@link SnapshotTransfer} only.
+ * Sends one snapshot to one follower, in parts. It first asks how much the follower has, and then has a {@link
+ * ChunkWindow} in flight. After a lost part it continues where the follower is. It asks again if no answer comes for a
+ * second. Used by {@code SnapshotTransfer} only.
  */
-final class SnapshotSender implements AutoCloseable {
+public final class SnapshotSender implements AutoCloseable {
     private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] EMPTY = new byte[0];
 
@@ -37,7 +38,8 @@ final class SnapshotSender implements AutoCloseable {
     private long heardNanos;
     private long progressNanos;
 
-    SnapshotSender(NodeId self, Ready.Send send, SnapshotStorage.Source source, ChunkWindow window, long nowNanos) {
+    public SnapshotSender(
+            NodeId self, Ready.Send send, SnapshotStorage.Source source, ChunkWindow window, long nowNanos) {
         this.self = self;
         this.send = send;
         this.source = source;
@@ -48,7 +50,7 @@ final class SnapshotSender implements AutoCloseable {
     }
 
     /** Opens the latest snapshot; empty if there is none that the follower can use. */
-    static Optional<SnapshotSender> begin(
+    public static Optional<SnapshotSender> begin(
             NodeId self, Ready.Send send, SnapshotStorage storage, ChunkWindow window, long nowNanos) {
         return storage.latest()
                 .filter(latest -> latest.metadata().index() >= send.minIndex())
@@ -56,25 +58,25 @@ final class SnapshotSender implements AutoCloseable {
                 .map(source -> new SnapshotSender(self, send, source, window, nowNanos));
     }
 
-    Ready.Send send() {
+    public Ready.Send send() {
         return send;
     }
 
-    SnapshotDescription description() {
+    public SnapshotDescription description() {
         return description;
     }
 
-    long index() {
+    public long index() {
         return description.metadata().index();
     }
 
     /** While it is held back, it sends no data, and each response counts as progress. */
-    void setHeldBack(boolean value) {
+    public void setHeldBack(boolean value) {
         isHeldBack = value;
     }
 
     /** Takes an answer of the follower. */
-    void onResponse(Message.InstallSnapshotResponse response, long nowNanos) {
+    public void onResponse(Message.InstallSnapshotResponse response, long nowNanos) {
         if (response.snapshotIndex() != index() || response.nextOffset() > description.sizeBytes()) {
             return;
         }
@@ -112,22 +114,22 @@ final class SnapshotSender implements AutoCloseable {
     }
 
     /** Whether there was no progress for this time. A sender that has not begun yet does not stall. */
-    boolean isStalled(long timeoutNanos, long nowNanos) {
+    public boolean isStalled(long timeoutNanos, long nowNanos) {
         return nanosUntilStalled(timeoutNanos, nowNanos) <= 0;
     }
 
     /** How long until it is stalled, if no answer comes. */
-    long nanosUntilStalled(long timeoutNanos, long nowNanos) {
+    public long nanosUntilStalled(long timeoutNanos, long nowNanos) {
         return asked ? timeoutNanos - (nowNanos - progressNanos) : Long.MAX_VALUE;
     }
 
     /** Whether it can send a message now. */
-    boolean isReady(long nowNanos) {
+    public boolean isReady(long nowNanos) {
         return nanosUntilReady(nowNanos) <= 0;
     }
 
     /** How long until it can send a message, if no answer comes. */
-    long nanosUntilReady(long nowNanos) {
+    public long nanosUntilReady(long nowNanos) {
         if (!asked
                 || (!asking && !isHeldBack && sent < description.sizeBytes() && window.allowsChunk(inFlightBytes()))) {
             return 0;
@@ -136,12 +138,12 @@ final class SnapshotSender implements AutoCloseable {
     }
 
     /** The bytes that were sent and not acknowledged. */
-    long inFlightBytes() {
+    public long inFlightBytes() {
         return sent - acknowledged;
     }
 
     /** The next message, when it is ready. */
-    Message.InstallSnapshot next(long nowNanos) throws IOException {
+    public Message.InstallSnapshot next(long nowNanos) throws IOException {
         if (asked && !asking && nowNanos - heardNanos < ASK_AGAIN_NANOS) {
             byte[] data = source.read(sent, window.chunkBytes());
             Message.InstallSnapshot part = message(sent, data);

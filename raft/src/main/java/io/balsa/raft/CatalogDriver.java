@@ -17,6 +17,7 @@ import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.logging.RepeatedFailure;
 import io.balsa.raft.network.peer.NettyGroupTransports;
+import io.balsa.raft.placement.GroupBootstraps;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;

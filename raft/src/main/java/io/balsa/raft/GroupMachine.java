@@ -15,6 +15,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.raft.spill.SpillingOutput;
 import io.balsa.raft.storage.snapshot.FormerLog;
 import io.balsa.raft.verify.LocalReplica;
 import java.io.ByteArrayInputStream;

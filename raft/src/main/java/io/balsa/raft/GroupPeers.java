@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.placement.LeaderPriorities;
 import io.balsa.raft.sessions.SessionCommand;
 
 /** What the hosts of groups tell each other beside Raft's messages. */

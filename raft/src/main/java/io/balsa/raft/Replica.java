@@ -6,6 +6,7 @@ import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.sessions.GroupSessions;
+import io.balsa.raft.spill.HeldSnapshot;
 import io.balsa.raft.storage.directory.GroupLayout;
 import io.balsa.raft.storage.directory.StateKind;
 import io.balsa.raft.storage.store.DiskMachine;

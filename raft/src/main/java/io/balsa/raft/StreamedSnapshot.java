@@ -1,6 +1,8 @@
 package io.balsa.raft;
 
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.spill.HeldBytes;
+import io.balsa.raft.spill.SpillingOutput;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

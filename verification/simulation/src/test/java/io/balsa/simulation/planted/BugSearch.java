@@ -1,6 +1,6 @@
 package io.balsa.simulation.planted;
 
-import io.balsa.raft.SimulatedMemberLists;
+import io.balsa.raft.placement.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulatedDeadlines;
 import io.balsa.simulation.SimulatedFailovers;

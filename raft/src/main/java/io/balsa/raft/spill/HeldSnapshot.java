@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.spill;
 
 import io.balsa.raft.port.StateMachine;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.spill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

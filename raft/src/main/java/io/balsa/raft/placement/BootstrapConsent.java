@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.placement;
 
 import io.balsa.raft.assembly.NodeData;
 import io.balsa.raft.assembly.NodeSettings;

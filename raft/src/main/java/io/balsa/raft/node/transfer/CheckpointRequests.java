@@ -1,4 +1,4 @@
-package io.balsa.raft.node;
+package io.balsa.raft.node.transfer;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/** The followers that wait for a checkpoint of a state on disk. Used by {@link SnapshotTransfer} only. */
+/** The followers that wait for a checkpoint of a state on disk. Used by {@code SnapshotTransfer} only. */
 public final class CheckpointRequests {
     /** How often to check whether the log has outgrown a request, or a backoff has expired. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -1,4 +1,4 @@
-package io.balsa.raft.node;
+package io.balsa.raft.node.transfer;
 
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Message;
@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Stores the parts of a leader's snapshot, answers which part comes next, and verifies the whole snapshot at the end. A complete snapshot
- * must be installed before the next one is received. Used by {@link SnapshotTransfer} only.
+ * must be installed before the next one is received. Used by {@code SnapshotTransfer} only.
  */
 public final class SnapshotReceiver implements AutoCloseable {
     /** In place of an offset: the store can't use the checkpoint. Earlier versions ignore an offset beyond the end. */

@@ -1,4 +1,4 @@
-package io.balsa.raft.node;
+package io.balsa.raft.node.transfer;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Clock;

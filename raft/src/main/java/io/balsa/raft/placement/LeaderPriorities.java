@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.placement;
 
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.MemberProgress;

@@ -4,6 +4,32 @@
  *
  * <p>Begin with {@link io.balsa.raft.RaftGroup}, which is one group. {@link io.balsa.raft.RaftGroups} runs many groups in one process.
  *
+ * <p>The classes by subject, each list beginning with the one to read first. Released types tie them to this package.
+ *
+ * <dl>
+ *   <dt>One group
+ *   <dd>{@code RaftGroup}, {@code GroupDescription}, {@code GroupAssembly}, {@code GroupPort},
+ *       {@code GroupMemberCommands}, {@code GroupMetrics}, {@code GroupFacts}
+ *   <dt>The application's state
+ *   <dd>{@code ReplicatedState}, {@code CopyOnWriteState}, {@code Replica}, {@code GroupMachine}, {@code UsedStates},
+ *       {@code StateChecksum}
+ *   <dt>Its snapshots
+ *   <dd>{@code ReplicatedStateMachine}, {@code StreamedSnapshot}, {@code TrialRestore}, {@code WatchedInput}
+ *   <dt>Commands and queries
+ *   <dd>{@code GroupCalls}, {@code GroupSession}, {@code SessionSupport}, {@code CommandValidation}, {@code Queryable},
+ *       {@code GroupQueries}, {@code RunningQueries}
+ *   <dt>Leadership, and news of other members
+ *   <dd>{@code LeadershipListener}, {@code LeaderListeners}, {@code GroupPeers}, {@code ApplicationVersions}
+ *   <dt>Many groups in one process
+ *   <dd>{@code RaftGroups}, {@code GroupsHost}, {@code GroupSetup}, {@code TriedSetup}, {@code CatalogDriver},
+ *       {@code ReplicaInspector}, {@code MoveProgress}, {@code Hosts}, {@code HostProgress}, {@code HostDamage},
+ *       {@code HostMemberCommands}
+ *   <dt>Clients in other processes
+ *   <dd>{@code RaftGroupClient}, {@code RaftGroupsClient}, {@code GroupServers}
+ *   <dt>Groups in tests
+ *   <dd>{@code LocalGroup}, {@code LocalNodes}, {@code CutTransport}
+ * </dl>
+ *
  * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft;

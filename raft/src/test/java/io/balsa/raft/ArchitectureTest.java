@@ -45,6 +45,9 @@ class ArchitectureTest {
     private static final String MEMBERS = ROOT + ".members";
     private static final String SESSIONS = ROOT + ".sessions";
     private static final String NODE = ROOT + ".node";
+    private static final String TRANSFER = NODE + ".transfer";
+    private static final String SPILL = ROOT + ".spill";
+    private static final String PLACEMENT = ROOT + ".placement";
     private static final String CLIENT = ROOT + ".client";
     private static final String ADAPTER = ROOT + ".adapter";
     private static final String STORAGE = ROOT + ".storage";
@@ -109,6 +112,26 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NODE_KNOWS_NO_ADAPTER =
             ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, HEAP, SESSIONS, MEMBERS, NODE);
+
+    @ArchTest
+    static final ArchRule TRANSFER_KNOWS_NO_NODE = ours(TRANSFER, CORE, PORT, THREADS, HOSTED, TRANSFER);
+
+    @ArchTest
+    static final ArchRule ONLY_ITS_TASK_KNOWS_TRANSFER = noClasses()
+            .that()
+            .resideOutsideOfPackage(TRANSFER)
+            .and()
+            .doNotHaveSimpleName("SnapshotTransfer")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(TRANSFER);
+
+    @ArchTest
+    static final ArchRule SPILL_KNOWS_ONLY_PORT = ours(SPILL, PORT, SPILL);
+
+    @ArchTest
+    static final ArchRule PLACEMENT_KNOWS_NO_CLIENT =
+            ours(PLACEMENT, CORE, PORT, HEALTH, HOSTED, NODE, ROOT + ".catalog", STORAGE, NETWORK, ASSEMBLY, PLACEMENT);
 
     @ArchTest
     static final ArchRule MEMBERS_KNOW_NO_NODE = ours(MEMBERS, CORE, PORT, MEMBERS);

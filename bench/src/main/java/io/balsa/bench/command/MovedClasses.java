@@ -12,6 +12,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -98,8 +99,14 @@ final class MovedClasses {
         return bytes.toByteArray();
     }
 
+    /** Of several classes with one simple name, such as a class and its public adapter, the nearest is the same. */
     private String replacementFor(String name) {
-        List<String> candidates = classes.getOrDefault(moduleAndName(name), List.of());
-        return Matcher.quoteReplacement(candidates.size() == 1 ? candidates.get(0) : name);
+        return Matcher.quoteReplacement(classes.getOrDefault(moduleAndName(name), List.of()).stream()
+                .max(Comparator.comparing(other -> commonPrefixLength(name, other)))
+                .orElse(name));
+    }
+
+    private static int commonPrefixLength(String first, String second) {
+        return first.equals(second) ? first.length() : Arrays.mismatch(first.toCharArray(), second.toCharArray());
     }
 }

@@ -187,10 +187,10 @@ class InterruptedReadTest extends GroupFixture {
         "PLAIN, POSITION, CAUGHT",
         "PLAIN, SYNC, CAUGHT_AND_CLEARED",
         "PLAIN, READ, CAUGHT",
-        "PLAIN, SHARED_READ, CAUGHT_AND_CLEARED",
+        "PLAIN, SHARED_READ, CAUGHT",
         "CONCURRENT, APPLY, CAUGHT",
         "CONCURRENT, SYNC, CAUGHT",
-        "CONCURRENT, READ, CAUGHT_AND_CLEARED",
+        "CONCURRENT, READ, CAUGHT",
         "QUICK, APPLY, CAUGHT",
         "QUICK, READ, CAUGHT",
         "HOSTED, APPLY, CAUGHT"

@@ -152,7 +152,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     /**
-     * Runs a function of the application on the open store, which is reopened if the function meets a closed channel.
+     * Runs a function of the application on the open store, which is reopened if the function meets a channel that
+     * an interrupt has closed.
      *
      * @param isShared whether the current thread is the application's, which may interrupt it
      */
@@ -164,8 +165,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         try {
             return query.apply(open);
         } catch (Throwable failure) {
-            current.noteFailedRead(failure);
-            requestReopenAfter(failure);
+            // Without an interrupt, the function may have met a closed channel of its own.
+            if (current.noteFailedRead(failure)) {
+                requestReopenAfter(failure);
+            }
             throw failure;
         } finally {
             current.noteStatus();
@@ -550,7 +553,9 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         Runnable finish = RunningCopy.beginSync();
         long overflows = RunningCopy.overflows();
         try {
+            Runnable survived = interrupts.beginSync();
             store.sync();
+            survived.run();
             syncedOverflows = overflows;
         } catch (Exception failure) {
             // A closed channel, unlike other errors, does not mean that the operating system has dropped writes.

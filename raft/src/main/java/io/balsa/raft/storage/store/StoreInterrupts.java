@@ -3,6 +3,7 @@ package io.balsa.raft.storage.store;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +18,10 @@ final class StoreInterrupts {
     private static final int MAX_CAUSES = 64;
 
     private volatile boolean wasShared;
-    private volatile boolean wasInterrupted;
+    private final AtomicLong interrupts = new AtomicLong();
+
+    /** How many of the interrupts a later sync has survived. They explain no failure any more. */
+    private volatile long survived;
 
     void beginSharedRead() {
         if (!wasShared) {
@@ -29,14 +33,27 @@ final class StoreInterrupts {
     /** Notes whether the current thread, which reads the store, is interrupted. */
     void noteStatus() {
         if (Thread.currentThread().isInterrupted()) {
-            wasInterrupted = true;
+            interrupts.incrementAndGet();
         }
     }
 
-    void noteFailedRead(Throwable failure) {
+    /** Notes the failure of a read, and returns whether any read was interrupted. */
+    boolean noteFailedRead(Throwable failure) {
+        noteStatus();
         if (hasCause(failure, ClosedByInterruptException.class) || hasCause(failure, InterruptedException.class)) {
-            wasInterrupted = true;
+            interrupts.incrementAndGet();
         }
+        return wasInterrupted();
+    }
+
+    /** Called before a sync. The result is run if that succeeds. */
+    Runnable beginSync() {
+        long before = interrupts.get();
+        return () -> survived = before;
+    }
+
+    private boolean wasInterrupted() {
+        return interrupts.get() > survived;
     }
 
     /**
@@ -44,12 +61,12 @@ final class StoreInterrupts {
      * hidden the interrupt, or may not have returned yet.
      */
     boolean hasClosedChannel(Throwable failure) {
-        return (wasShared || wasInterrupted) && hasCause(failure, ClosedChannelException.class);
+        return (wasShared || wasInterrupted()) && hasCause(failure, ClosedChannelException.class);
     }
 
     /** Also accepts a failure that names no channel, since a store need not keep the causes of its exceptions. */
     boolean mayHaveCaused(Throwable failure) {
-        return wasInterrupted || hasClosedChannel(failure);
+        return wasInterrupted() || hasClosedChannel(failure);
     }
 
     private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {

@@ -100,7 +100,7 @@ class OverflowRecoveryTest {
         @Override
         public void close() throws IOException {
             if (failsToClose) {
-                throw new IOException("can't flush");
+                throw new IOException("can't flush", new ClosedChannelException());
             }
         }
     }
@@ -329,6 +329,34 @@ class OverflowRecoveryTest {
 
     private static SnapshotMetadata snapshotAt(long index) {
         return new SnapshotMetadata(index, 1, 0, Configuration.of(List.of(NodeId.of("n1"))));
+    }
+
+    @Test
+    void aClosedChannelOfTheFunctionItselfReopensNothing() throws IOException {
+        applyHistory(2);
+        Store before = machine.store();
+        assertThatThrownBy(() -> machine.runRead(
+                        store -> {
+                            throw new UncheckedIOException(new ClosedChannelException());
+                        },
+                        before,
+                        true))
+                .isInstanceOf(UncheckedIOException.class);
+
+        apply(command(3, "c"));
+        assertThat(machine.store()).isSameAs(before);
+    }
+
+    @Test
+    void anInterruptThatASyncHasSurvivedExplainsNoLaterFailure() throws IOException {
+        applyHistory(2);
+        interruptRead();
+        try (StateMachine.Snapshot cut = machine.cutSnapshot()) {
+            cut.writeTo(OutputStream.nullOutputStream());
+        }
+        failNextWrite(6, () -> {});
+
+        assertThatThrownBy(() -> apply(command(3, "c"))).hasMessageContaining("disk I/O error");
     }
 
     @Test

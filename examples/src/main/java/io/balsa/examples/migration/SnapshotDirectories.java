@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Turns a snapshot that is a directory into the stream that a {@link StateMachine} needs, and back. Balsa stores that
- * stream, checks it and sends it to other members, so the directories are temporary. They are not encrypted.
+ * stream, checks it and sends it to other members, so the directories are temporary. They are not encrypted, and
+ * empty subdirectories are not kept.
  */
 final class SnapshotDirectories {
     /** Distinguishes these snapshots from those of another kind of state. */

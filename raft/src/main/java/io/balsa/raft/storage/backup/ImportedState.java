@@ -31,6 +31,7 @@ public final class ImportedState {
             String address,
             EncryptionKeys keys) {
         SnapshotMetadata first = GenerationStart.after(ImportedStore.NO_ENTRY, Configuration.of(Map.of(id, address)));
+        DirectoryOfNewCluster.requireEmptyForImport(target);
         DirectoryOfNewCluster.create(target, clusterId, id, first, keys, output -> {
             try {
                 new FormerLog.Writer(output, "", 0, 0, state).finish(first);

@@ -53,6 +53,7 @@ public final class ImportedStore implements FormerGroup {
             Path source, Path target, String clusterId, NodeId id, String address, EncryptionKeys keys) {
         ImportedStore store = new ImportedStore(source, target);
         SnapshotMetadata first = GenerationStart.after(store.last(), Configuration.of(Map.of(id, address)));
+        DirectoryOfNewCluster.requireEmptyForImport(target);
         DirectoryOfNewCluster.create(target, clusterId, id, first, keys, output -> store.seed(target, first, output));
     }
 

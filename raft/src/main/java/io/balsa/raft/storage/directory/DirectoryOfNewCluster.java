@@ -43,11 +43,21 @@ public final class DirectoryOfNewCluster {
      * @throws DataDirectoryException if it exists and is not empty
      */
     public static void requireEmpty(Path directory) {
+        requireEmpty(directory, "");
+    }
+
+    /** Like {@link #requireEmpty(Path)}, where the likely mistake is a program that imports at every start. */
+    public static void requireEmptyForImport(Path directory) {
+        requireEmpty(directory, "if the data was imported already, start without the import; otherwise ");
+    }
+
+    private static void requireEmpty(Path directory, String advice) {
         try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
             if (files.findAny().isPresent()) {
                 throw new DataDirectoryException(
                         Reason.NOT_WRITABLE,
-                        "data directory " + directory + " is not empty; stop its node and move its content away first");
+                        "data directory " + directory + " is not empty; " + advice
+                                + "stop its node and move its content away first");
             }
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);

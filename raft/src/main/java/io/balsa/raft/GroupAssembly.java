@@ -163,7 +163,7 @@ final class GroupAssembly<M> {
             Runnable close) {
         FunctionReads<M> reads = new FunctionReads<>(
                 calls.readClient(),
-                node::submitBatch,
+                machine.batches(),
                 replica.state(),
                 concurrentReads(options),
                 options.maxPendingReads());

@@ -5,6 +5,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
+import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.hosted.SnapshotTarget;
@@ -53,6 +54,9 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     /** Set by {@link #open}. */
     private SnapshotStorage storage;
 
+    /** Set when the node is built. */
+    private volatile BatchService batches;
+
     /** @param name the member in messages */
     GroupMachine(
             String name,
@@ -99,6 +103,15 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     public SnapshotStorage open(LogStorage log, SnapshotStorage snapshots) {
         storage = snapshots;
         return disk.map(store -> store.open(log, snapshots)).orElse(snapshots);
+    }
+
+    @Override
+    public void onBatchService(BatchService service) {
+        batches = service;
+    }
+
+    BatchService batches() {
+        return batches;
     }
 
     @Override

@@ -10,7 +10,10 @@ import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Function;
@@ -207,6 +210,34 @@ class BatchedReadsTest extends GroupFixture {
         gate.complete(null);
         getAll(quick);
         assertThat(List.of(blocked, slow)).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void failuresReachTheExecutorInOrderAndNeedNoSecondTurnOfIt() throws Exception {
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+        AtomicBoolean isStuck = new AtomicBoolean();
+        RaftGroup<Words> group = start(alone().executor(task -> {
+            if (isStuck.get()) {
+                tasks.add(task);
+            } else {
+                new Thread(task).start();
+            }
+        }));
+        assertThat(hold(group)).isNotDone();
+        open.add(0, () -> isStuck.set(false));
+        isStuck.set(true);
+        List<Integer> failed = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            int number = i;
+            CompletableFuture<?> unused = group.read(LOCAL, Duration.ofSeconds(1), BatchedReadsTest::size)
+                    .whenComplete((size, failure) -> failed.add(number));
+        }
+
+        await(() -> tasks.size() >= 5);
+        while (failed.size() < 5) {
+            tasks.take().run();
+        }
+        assertThat(failed).containsExactly(0, 1, 2, 3, 4);
     }
 
     @Test

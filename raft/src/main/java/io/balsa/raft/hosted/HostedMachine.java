@@ -39,6 +39,9 @@ public interface HostedMachine extends StateMachine {
         return snapshots;
     }
 
+    /** Called once, before the node starts, with its service for the functions that read the state. */
+    default void onBatchService(BatchService service) {}
+
     /** Applies consecutive entries, and returns the result of each. */
     default List<byte[]> applyAll(List<LogEntry> entries) {
         return entries.stream().map(this::apply).toList();

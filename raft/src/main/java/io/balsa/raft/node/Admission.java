@@ -215,7 +215,7 @@ final class Admission {
         return answer;
     }
 
-    /** A batch that has taken its index from the lease asks nobody else, so a later read must check the lease too. */
+    /** A batch that has its index from the lease needs no confirmation, so a later read must check the lease too. */
     private long indexToJoin(ReadRequest batch, long minIndex) {
         if (!batch.isByLease() || batch.atIndex() == 0) {
             return minIndex;

@@ -5,6 +5,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.health.Part;
+import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -148,6 +149,13 @@ final class Applier implements Task {
         this.activities = hosted == null ? new Activities() : hosted.activities();
         this.reads = new StateReads(stateMachine, clock, this::lastApplied, activities);
         this.state = new AppliedState(stateMachine, appliedIndex, snapshots, proposals, reads, clock, activities);
+    }
+
+    /** See {@link HostedMachine#onBatchService}. */
+    void offer(BatchService service) {
+        if (hosted != null) {
+            hosted.onBatchService(service);
+        }
     }
 
     /** See {@link AppliedState#onNoOp}. */

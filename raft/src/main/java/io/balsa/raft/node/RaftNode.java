@@ -7,6 +7,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.heap.HaltReason;
+import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.logging.Log;
@@ -102,6 +103,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         RaftOptions options = description.options;
         this.callbacks = new RequestTable(
                 new Budget("callbacks", options.maxPendingProposals(), options.maxUncommittedBytes() * 2));
+        machinery.applier.offer(this::submitBatch);
     }
 
     /** Returns a builder for a node with this name. */
@@ -174,8 +176,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 : machinery.admission.admit(request);
     }
 
-    /** Takes a read whose functions run in place of its query. Internal; applications call {@code RaftGroup.read}. */
-    public CompletableFuture<ClientResponse> submitBatch(ClientRequest.Read request, FunctionBatch batch) {
+    /** See {@link BatchService}. */
+    CompletableFuture<ClientResponse> submitBatch(ClientRequest.Read request, FunctionBatch batch) {
         Optional<ClientResponse> direct = respondAtOnce(request);
         return direct.isPresent()
                 ? CompletableFuture.completedFuture(direct.get())

@@ -3,6 +3,7 @@ package io.balsa.raft.reads;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.engine.BatchCalls;
+import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -28,18 +28,19 @@ import java.util.function.ToIntFunction;
  * @param <M> the type of the state
  */
 public final class FunctionReads<M> {
+    private static final int MAX_BATCH_SIZE = 256;
+
     /** A batch is admitted as a whole, so it must be small beside the node's limit. */
     private static final int BATCHES_PER_LIMIT = 4;
 
     final BatchCalls calls;
-    final BiFunction<ClientRequest.Read, FunctionBatch, CompletableFuture<ClientResponse>> node;
+    final BatchService node;
     final Supplier<? extends M> state;
 
     /** Null unless the state allows concurrent reads. */
     final ConcurrentReads<M> store;
 
-    /** How large a batch may grow before the node has admitted it. */
-    final int maxUnsent;
+    final int maxBatchSize;
 
     /** The latest batch of each consistency, which the next read tries to join. */
     private final Map<ReadConsistency, AtomicReference<ReadBatch<M>>> latest = new EnumMap<>(ReadConsistency.class);
@@ -51,7 +52,7 @@ public final class FunctionReads<M> {
      */
     public FunctionReads(
             RaftClient client,
-            BiFunction<ClientRequest.Read, FunctionBatch, CompletableFuture<ClientResponse>> node,
+            BatchService node,
             Supplier<? extends M> state,
             Optional<ConcurrentReads<M>> store,
             int maxPendingReads) {
@@ -59,7 +60,7 @@ public final class FunctionReads<M> {
         this.node = node;
         this.state = state;
         this.store = store.orElse(null);
-        this.maxUnsent = maxPendingReads / BATCHES_PER_LIMIT;
+        this.maxBatchSize = Math.min(MAX_BATCH_SIZE, maxPendingReads / BATCHES_PER_LIMIT);
         for (ReadConsistency consistency : ReadConsistency.values()) {
             latest.put(consistency, new AtomicReference<>());
         }
@@ -104,7 +105,7 @@ public final class FunctionReads<M> {
             read.run(state.get());
             return read.value() == null ? 0 : bytes.applyAsInt(read.value());
         };
-        CompletableFuture<?> unused = node.apply(request, new Single(store == null ? run : null))
+        CompletableFuture<?> unused = node.submit(request, new Single(store == null ? run : null))
                 .thenAccept(response -> {
                     onResponse.accept(response);
                     if (!(response instanceof ClientResponse.Answer)) {
@@ -125,10 +126,10 @@ public final class FunctionReads<M> {
 
     /** Waits as a read does, but runs no function, and so needs none of the threads that read a concurrent store. */
     public CompletableFuture<ClientResponse> barrier(ClientRequest.Read request) {
-        return node.apply(request, new Single(null));
+        return node.submit(request, new Single(null));
     }
 
-    /** One read that nobody joins. */
+    /** A read that takes no others. */
     private static final class Single implements FunctionBatch {
         /** Null if the node has nothing to run. */
         private IntSupplier function;

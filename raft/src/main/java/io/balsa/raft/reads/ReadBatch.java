@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -21,8 +22,6 @@ import java.util.function.LongPredicate;
  * share the progress, and no function runs twice. Thread-safe.
  */
 final class ReadBatch<M> implements FunctionBatch {
-    static final int MAX_READS = 256;
-
     // The call outlasts the first read's timeout by a little, so that reads which begin just after it can join.
     private static final int TIMEOUT_PER_SLACK = 1_000;
     private static final long MAX_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -34,7 +33,7 @@ final class ReadBatch<M> implements FunctionBatch {
     private final long slackNanos;
     private final long startNanos;
 
-    /** The number of reads that have left the batch, from its front. Whoever raises it completes those reads. */
+    /** The number of reads that have left the batch, from its front. The thread that raises it completes them. */
     private final AtomicInteger taken = new AtomicInteger();
 
     // Guarded by this object until the batch is sealed. A read that has been taken is null.
@@ -60,7 +59,8 @@ final class ReadBatch<M> implements FunctionBatch {
     }
 
     void start(ReadConsistency consistency) {
-        CompletableFuture<?> unused = calls.submit(consistency, minIndex, startNanos, timeoutNanos, this::send)
+        CompletableFuture<?> unused = calls.submit(
+                        consistency, minIndex, startNanos, timeoutNanos, this::send, this::failAllButLast)
                 .handle((answer, failure) -> finish(failure));
     }
 
@@ -72,7 +72,7 @@ final class ReadBatch<M> implements FunctionBatch {
             return false;
         }
         synchronized (this) {
-            if (isSealed || size == MAX_READS) {
+            if (isSealed || size >= owner.maxBatchSize) {
                 return false;
             }
             if (size == reads.length) {
@@ -81,7 +81,7 @@ final class ReadBatch<M> implements FunctionBatch {
             if (!calls.tryCharge()) {
                 return false;
             }
-            if (wasSent ? !admission.test(readMinIndex) : readMinIndex > minIndex || size >= owner.maxUnsent) {
+            if (wasSent ? !admission.test(readMinIndex) : readMinIndex > minIndex) {
                 calls.release();
                 return false;
             }
@@ -97,7 +97,7 @@ final class ReadBatch<M> implements FunctionBatch {
             wasSent = true;
             admission = index -> false;
         }
-        return owner.node.apply(request, this);
+        return owner.node.submit(request, this);
     }
 
     @Override
@@ -136,32 +136,37 @@ final class ReadBatch<M> implements FunctionBatch {
         return 0;
     }
 
+    /** Called as soon as the call has failed, since the application may shut down its executor right after a close. */
+    private void failAllButLast(Throwable failure) {
+        seal();
+        for (int i = taken.getAndAccumulate(size - 1, Math::max); i < size - 1; i++) {
+            passOn(take(i), read -> completeLater(read, BatchCalls.copyOf(failure)));
+        }
+    }
+
     /** Passes on the reads that are left when the call has ended. Called on the application's executor. */
     private Void finish(Throwable failure) {
         seal();
         for (int i = taken.getAndSet(size); i < size; i++) {
-            FunctionRead<M, ?> read = take(i);
-            try {
-                passOn(read, i == size - 1, failure);
-            } catch (RuntimeException | Error lost) {
-                // Nobody would see it, and the other reads would never complete.
-                FullHeap.outlast(lost);
-                read.complete(lost);
+            if (i < size - 1) {
+                calls.release();
+            }
+            if (failure == null && owner.store != null) {
+                passOn(take(i), read -> owner.store.runUntilTimeout(read, timeoutNanos, calls.nanoTime() - startNanos));
+            } else {
+                take(i).complete(failure);
             }
         }
         return null;
     }
 
-    private void passOn(FunctionRead<M, ?> read, boolean isLast, Throwable failure) {
-        if (failure == null && owner.store != null) {
-            if (!isLast) {
-                calls.release();
-            }
-            owner.store.runUntilTimeout(read, timeoutNanos, calls.nanoTime() - startNanos);
-        } else if (isLast) {
-            read.complete(failure);
-        } else {
-            completeLater(read, BatchCalls.copyOf(failure));
+    /** Fails a read that can't be passed on, as on a full heap, so that it and the later ones still complete. */
+    private void passOn(FunctionRead<M, ?> read, Consumer<FunctionRead<M, ?>> next) {
+        try {
+            next.accept(read);
+        } catch (RuntimeException | Error lost) {
+            FullHeap.outlast(lost);
+            read.complete(lost);
         }
     }
 

@@ -8,6 +8,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.node.NodeBatches;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ReadConsistency;
@@ -117,7 +118,7 @@ public final class SimulatedReadBatches {
                     client,
                     (request, batch) -> {
                         requests++;
-                        return node.submitBatch(request, batch);
+                        return NodeBatches.of(node).submit(request, batch);
                     },
                     () -> this,
                     Optional.empty(),

@@ -3,6 +3,7 @@ package io.balsa.raft.client.engine;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -10,6 +11,7 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -39,13 +41,15 @@ public final class BatchCalls {
      *
      * @param startNanos the start of its timeout
      * @param node sends each attempt
+     * @param onFailure is told of a failure before the future, in the client's loop, and perhaps twice
      */
     public CompletableFuture<ClientResponse.Answer> submit(
             ReadConsistency consistency,
             long minIndex,
             long startNanos,
             long timeoutNanos,
-            Function<ClientRequest.Read, CompletableFuture<ClientResponse>> node) {
+            Function<ClientRequest.Read, CompletableFuture<ClientResponse>> node,
+            Consumer<Throwable> onFailure) {
         return dispatcher.submit(new ReadCall(dispatcher, consistency, minIndex, NO_QUERY, startNanos, timeoutNanos) {
             @Override
             CompletableFuture<ClientResponse> submitTo(RaftService service, ClientRequest request) {
@@ -58,6 +62,14 @@ public final class BatchCalls {
                 return response instanceof ClientResponse.NotLeader
                         ? new ClientResponse.NotLeader(Optional.empty())
                         : response;
+            }
+
+            @Override
+            void deliver(ClientResponse.Answer answer, RequestException failure) {
+                if (failure != null) {
+                    onFailure.accept(failure);
+                }
+                super.deliver(answer, failure);
             }
         });
     }

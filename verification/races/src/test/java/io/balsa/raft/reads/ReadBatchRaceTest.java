@@ -47,14 +47,13 @@ class ReadBatchRaceTest extends RaceTest {
         CompletableFuture<String> last = reads.read(ReadConsistency.LOCAL, 0, TIMEOUT_NANOS, state -> state);
         FunctionBatch batch = sent.get(0);
         batch.seal();
-        client.close();
 
-        threads.execute(completions.remove());
+        threads.execute(client::close);
         threads.execute(batch::runNext);
         threads.join();
 
-        check(sent.size() == 1 && completions.size() == 1, "Each read of a batch completes once.");
-        completions.remove().run();
+        check(sent.size() == 1 && completions.size() == 2, "Each read of a batch completes once.");
+        completions.forEach(Runnable::run);
         Object outcome = first.handle((value, failure) -> failure == null ? value : failure)
                 .getNow("pending");
         check(

@@ -1,0 +1,12 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.hosted.BatchService;
+
+/** Gives a simulated application what a node otherwise gives only to a hosted machine. */
+public final class NodeBatches {
+    private NodeBatches() {}
+
+    public static BatchService of(RaftNode node) {
+        return node::submitBatch;
+    }
+}

@@ -9,7 +9,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The default threads for listeners and for continuations of futures in an application. If such code waits for another
@@ -18,14 +20,31 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>The answers to many commands arrive together, so a thread takes one after the other from a common queue. That costs less than a task of
  * the pool for each. Before a thread runs code that may block, it sees to it that another one comes for the rest of the queue.
+ *
+ * <p>Tasks as quick as most results of reads only get slower on several threads. While they stream through, the thread
+ * that comes for the rest stands by, and joins in as soon as it sees the stream slow down.
  */
 public final class WorkerPool implements Executor {
     static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+
+    /** Fewer tasks than this are no stream, and a slower stream gains from more threads. */
+    private static final int MIN_STREAM_TASKS = 8;
+
+    private static final long MAX_NANOS_PER_TASK = 4_000;
+    private static final long STANDBY_NANOS = 50_000;
 
     private final ExecutorService pool;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final int parallelism;
     private final AtomicInteger working = new AtomicInteger();
+    private final AtomicBoolean hasStandby = new AtomicBoolean();
+
+    /** Counts the tasks that have begun. Threads that work together may lose some, which only ends a standby. */
+    private final AtomicInteger begun = new AtomicInteger();
+
+    /** That count when a thread last came for work. */
+    private volatile int begunAtArrival;
+
     private final CoalescedTask worker;
     private final CoalescedTask spare;
 
@@ -72,6 +91,9 @@ public final class WorkerPool implements Executor {
     }
 
     private void expectThread() {
+        if (hasStandby.get() && working.get() > 0) {
+            return;
+        }
         try {
             worker.schedule();
             if (working.get() >= parallelism) {
@@ -95,6 +117,8 @@ public final class WorkerPool implements Executor {
 
     private void work() {
         worker.rearm();
+        standByDuringStream();
+        begunAtArrival = begun.get();
         working.incrementAndGet();
         try {
             Thread.currentThread().setContextClassLoader(classes);
@@ -103,7 +127,28 @@ public final class WorkerPool implements Executor {
             }
         } finally {
             working.decrementAndGet();
+            // A task that came just now has counted on this thread, and should not wait for the one that stands by.
+            if (hasStandby.get() && !queue.isEmpty()) {
+                expectThread();
+            }
         }
+    }
+
+    private void standByDuringStream() {
+        int seen = begun.get();
+        if (working.get() == 0 || seen - begunAtArrival < MIN_STREAM_TASKS || !hasStandby.compareAndSet(false, true)) {
+            return;
+        }
+        int tasks;
+        long nanos;
+        do {
+            long startNanos = System.nanoTime();
+            LockSupport.parkNanos(this, STANDBY_NANOS);
+            nanos = System.nanoTime() - startNanos;
+            tasks = begun.get() - seen;
+            seen += tasks;
+        } while (tasks >= MIN_STREAM_TASKS && nanos < tasks * MAX_NANOS_PER_TASK);
+        hasStandby.set(false);
     }
 
     /** Runs only one task, since a spare thread counts as blocked if it stays here. */
@@ -116,6 +161,7 @@ public final class WorkerPool implements Executor {
     private void runNext() {
         Runnable task = queue.poll();
         if (task != null) {
+            begun.lazySet(begun.get() + 1);
             if (!queue.isEmpty()) {
                 expectThread();
             }

@@ -50,6 +50,21 @@ class WorkerPoolTest {
         assertThat(left.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
+    /** In most rounds, a thread stands by when the task blocks. */
+    @Test
+    void aTaskThatBlocksAmidAStreamOfQuickOnesHoldsUpNoOther() throws Exception {
+        for (int round = 0; round < 50; round++) {
+            CountDownLatch together = new CountDownLatch(2);
+            callbacks.execute(() -> {
+                IntStream.range(0, 5_000).forEach(task -> callbacks.execute(Thread::onSpinWait));
+                callbacks.execute(() -> meet(together));
+                callbacks.execute(together::countDown);
+            });
+            assertThat(together.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
+        }
+    }
+
     @Test
     void takesNothingAfterItsEnd() {
         callbacks.close();

@@ -35,7 +35,7 @@ final class CallRoom {
     /** Adds a call, even beyond the limit; {@link #leave} must follow. Returns false if the limit is exceeded. */
     boolean enter(long size) {
         int newCalls = calls.incrementAndGet();
-        return bytes.addAndGet(size) <= maxBytes && newCalls <= maxCalls;
+        return (size == 0 || bytes.addAndGet(size) <= maxBytes) && newCalls <= maxCalls;
     }
 
     /** Whether a call of this size is within the limit if it is the only one. */
@@ -44,7 +44,9 @@ final class CallRoom {
     }
 
     void leave(long size) {
-        bytes.addAndGet(-size);
+        if (size != 0) {
+            bytes.addAndGet(-size);
+        }
         calls.decrementAndGet();
     }
 

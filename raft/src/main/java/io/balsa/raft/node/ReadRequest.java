@@ -32,7 +32,10 @@ final class ReadRequest extends Request {
     /** The functions that run in place of the query; null if there are none. Set before the request is admitted. */
     private FunctionBatch batch;
 
-    /** The reads that it stands for. Only those that join the batch raise it, one at a time and before the seal. */
+    /**
+     * The reads that it stands for. Those that join the batch raise it, one at a time and before the seal. After that,
+     * it falls with each function but the last, under this object's lock, until the request is answered.
+     */
     private int count = 1;
 
     /**
@@ -110,7 +113,12 @@ final class ReadRequest extends Request {
 
     @Override
     int count() {
-        return count;
+        if (batch == null) {
+            return 1;
+        }
+        synchronized (this) {
+            return count;
+        }
     }
 
     @Override
@@ -133,10 +141,21 @@ final class ReadRequest extends Request {
     int runFunction() {
         // Only then would it be too late to end the request, since no other function waits behind this one.
         isRunning = batch.remaining() == 1;
+        if (!isRunning) {
+            releaseOne();
+        }
         try {
             return batch.runNext();
         } finally {
             isRunning = false;
+        }
+    }
+
+    /** The caller of a read may begin the next one long before the batch ends, and must find capacity for it. */
+    private synchronized void releaseOne() {
+        if (count > 1 && !isAnswered()) {
+            count--;
+            table().releasePart();
         }
     }
 

@@ -81,6 +81,11 @@ final class RequestTable {
         return true;
     }
 
+    /** Releases the capacity of one part of a request that is here. */
+    void releasePart() {
+        budget.giveBack(1, 0);
+    }
+
     /** Counts a request that does not come into this table, and returns its answer. */
     CompletableFuture<ClientResponse> refused(ClientResponse response) {
         failures.count(response);

@@ -142,12 +142,13 @@ class ApplierTest {
         assertThat(batch.tryJoin(0)).isTrue();
         assertThat(table.count()).isEqualTo(6);
         applier.doWork();
+        assertThat(table.count()).as("after two functions").isEqualTo(4);
 
         table.close("closed");
         applier.doWork();
         assertThat(seen).hasSize(2);
         assertThat(table.count()).isZero();
-        assertThat(table.failures().of("unavailable")).isEqualTo(6);
+        assertThat(table.failures().of("unavailable")).isEqualTo(4);
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -140,7 +139,13 @@ final class ReadBatch<M> implements FunctionBatch {
     private void failAllButLast(Throwable failure) {
         seal();
         for (int i = taken.getAndAccumulate(size - 1, Math::max); i < size - 1; i++) {
-            passOn(take(i), read -> completeLater(read, BatchCalls.copyOf(failure)));
+            FunctionRead<M, ?> read = take(i);
+            try {
+                completeLater(read, BatchCalls.copyOf(failure));
+            } catch (RuntimeException | Error lost) {
+                calls.release();
+                failAfter(lost, read);
+            }
         }
     }
 
@@ -151,23 +156,24 @@ final class ReadBatch<M> implements FunctionBatch {
             if (i < size - 1) {
                 calls.release();
             }
-            if (failure == null && owner.store != null) {
-                passOn(take(i), read -> owner.store.runUntilTimeout(read, timeoutNanos, calls.nanoTime() - startNanos));
-            } else {
-                take(i).complete(failure);
+            FunctionRead<M, ?> read = take(i);
+            try {
+                if (failure == null && owner.store != null) {
+                    owner.store.runUntilTimeout(read, timeoutNanos, calls.nanoTime() - startNanos);
+                } else {
+                    read.complete(failure);
+                }
+            } catch (RuntimeException | Error lost) {
+                failAfter(lost, read);
             }
         }
         return null;
     }
 
     /** Fails a read that can't be passed on, as on a full heap, so that it and the later ones still complete. */
-    private void passOn(FunctionRead<M, ?> read, Consumer<FunctionRead<M, ?>> next) {
-        try {
-            next.accept(read);
-        } catch (RuntimeException | Error lost) {
-            FullHeap.outlast(lost);
-            read.complete(lost);
-        }
+    private static void failAfter(Throwable lost, FunctionRead<?, ?> read) {
+        FullHeap.outlast(lost);
+        read.complete(lost);
     }
 
     /** A read counts until its completion runs, so the queue of a stuck executor stays bounded. */

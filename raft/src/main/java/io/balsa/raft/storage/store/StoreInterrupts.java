@@ -20,7 +20,7 @@ final class StoreInterrupts {
     private volatile boolean wasShared;
     private final AtomicLong interrupts = new AtomicLong();
 
-    /** How many of the interrupts a later sync has survived. They explain no failure any more. */
+    /** How many of the interrupts a later sync has survived. They explain only a closed channel. */
     private volatile long survived;
 
     void beginSharedRead() {
@@ -43,7 +43,8 @@ final class StoreInterrupts {
         if (hasCause(failure, ClosedByInterruptException.class) || hasCause(failure, InterruptedException.class)) {
             interrupts.incrementAndGet();
         }
-        return wasInterrupted();
+        // A sync does not touch a channel that only reads use, so an interrupt that it has survived counts too.
+        return interrupts.get() > 0;
     }
 
     /** Called before a sync. The result is run if that succeeds. */

@@ -335,25 +335,45 @@ class OverflowRecoveryTest {
     void aClosedChannelOfTheFunctionItselfReopensNothing() throws IOException {
         applyHistory(2);
         Store before = machine.store();
-        assertThatThrownBy(() -> machine.runRead(
-                        store -> {
-                            throw new UncheckedIOException(new ClosedChannelException());
-                        },
-                        before,
-                        true))
-                .isInstanceOf(UncheckedIOException.class);
+        meetClosedChannel();
 
         apply(command(3, "c"));
         assertThat(machine.store()).isSameAs(before);
     }
 
     @Test
-    void anInterruptThatASyncHasSurvivedExplainsNoLaterFailure() throws IOException {
+    void aChannelThatOnlyReadsUseIsReopenedAlsoAfterASync() throws IOException {
         applyHistory(2);
+        Store before = machine.store();
         interruptRead();
+        sync();
+        meetClosedChannel();
+
+        apply(command(3, "c"));
+        assertThat(machine.store()).isNotSameAs(before);
+    }
+
+    private void sync() throws IOException {
         try (StateMachine.Snapshot cut = machine.cutSnapshot()) {
             cut.writeTo(OutputStream.nullOutputStream());
         }
+    }
+
+    private void meetClosedChannel() {
+        assertThatThrownBy(() -> machine.runRead(
+                        store -> {
+                            throw new UncheckedIOException(new ClosedChannelException());
+                        },
+                        machine.store(),
+                        true))
+                .isInstanceOf(UncheckedIOException.class);
+    }
+
+    @Test
+    void anInterruptThatASyncHasSurvivedExplainsNoLaterFailure() throws IOException {
+        applyHistory(2);
+        interruptRead();
+        sync();
         failNextWrite(6, () -> {});
 
         assertThatThrownBy(() -> apply(command(3, "c"))).hasMessageContaining("disk I/O error");

@@ -1,6 +1,7 @@
 /**
  * The connections between servers, which carry Raft's messages. Begin with
  * {@link io.balsa.raft.network.peer.NettyGroupTransports}, whose port and connections all groups of a process share.
+ * The package {@code network.wire} encodes the messages.
  *
  * <table>
  * <caption>Where to find what</caption>

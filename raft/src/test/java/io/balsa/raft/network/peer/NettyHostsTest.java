@@ -188,10 +188,12 @@ class NettyHostsTest {
                 .filter(machine -> !machine.id.equals(leader.id()))
                 .findFirst()
                 .orElseThrow();
-        late.host.stop("orders");
+        // The whole host stops, or an intact copy of the entry might still be on its way when the group restarts.
+        late.host.close();
         byte[] command = "two".getBytes(UTF_8);
         assertThat(submit(leader, new ClientRequest.Propose(command))).isInstanceOf(ClientResponse.Applied.class);
         command[0] ^= 4;
+        begin(late, CLUSTER);
         start(late, "orders");
         assertThat(leader.halted())
                 .failsWithin(PATIENCE)

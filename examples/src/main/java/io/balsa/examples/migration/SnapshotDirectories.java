@@ -125,11 +125,7 @@ final class SnapshotDirectories {
             try {
                 delete(directory);
             } catch (IOException failed) {
-                System.getLogger(SnapshotDirectories.class.getName())
-                        .log(
-                                System.Logger.Level.WARNING,
-                                "can't delete " + directory + " before the next start",
-                                failed);
+                System.err.println("can't delete " + directory + " before the next start: " + failed);
             }
         }
     }

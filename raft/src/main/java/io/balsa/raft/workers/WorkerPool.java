@@ -45,6 +45,9 @@ public final class WorkerPool implements Executor {
     /** That count when a thread last came for work. */
     private volatile int begunAtArrival;
 
+    /** When it came. */
+    private volatile long arrivalNanos;
+
     private final CoalescedTask worker;
     private final CoalescedTask spare;
 
@@ -119,6 +122,7 @@ public final class WorkerPool implements Executor {
         worker.rearm();
         standByDuringStream();
         begunAtArrival = begun.get();
+        arrivalNanos = System.nanoTime();
         working.incrementAndGet();
         try {
             Thread.currentThread().setContextClassLoader(classes);
@@ -136,7 +140,9 @@ public final class WorkerPool implements Executor {
 
     private void standByDuringStream() {
         int seen = begun.get();
-        if (working.get() == 0 || seen - begunAtArrival < MIN_STREAM_TASKS || !hasStandby.compareAndSet(false, true)) {
+        if (working.get() == 0
+                || !isStream(seen - begunAtArrival, System.nanoTime() - arrivalNanos)
+                || !hasStandby.compareAndSet(false, true)) {
             return;
         }
         int tasks;
@@ -147,8 +153,12 @@ public final class WorkerPool implements Executor {
             nanos = System.nanoTime() - startNanos;
             tasks = begun.get() - seen;
             seen += tasks;
-        } while (tasks >= MIN_STREAM_TASKS && nanos < tasks * MAX_NANOS_PER_TASK);
+        } while (isStream(tasks, nanos));
         hasStandby.set(false);
+    }
+
+    private static boolean isStream(int tasks, long nanos) {
+        return tasks >= MIN_STREAM_TASKS && nanos < tasks * MAX_NANOS_PER_TASK;
     }
 
     /** Runs only one task, since a spare thread counts as blocked if it stays here. */

@@ -44,7 +44,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
-    private final DiskMachine<?> machine;
+    private final ManagedStore<?> managed;
     private final CheckpointProblems problems;
     private volatile Node node;
     private volatile long checkpointBytes;
@@ -99,10 +99,10 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private SnapshotMetadata writing;
     private SnapshotMetadata marking;
 
-    CheckpointStorage(SnapshotStorage markers, StoreDirectory directory, DiskMachine<?> machine, String wayOut) {
+    CheckpointStorage(SnapshotStorage markers, StoreDirectory directory, ManagedStore<?> managed, String wayOut) {
         this.markers = markers;
         this.directory = directory;
-        this.machine = machine;
+        this.managed = managed;
         this.problems = new CheckpointProblems(() -> node.clock().nanoTime(), wayOut);
     }
 
@@ -126,7 +126,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     @Override
     public long openedIndex() {
-        return machine.openedIndex();
+        return managed.openedIndex();
     }
 
     @Override
@@ -259,7 +259,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         }
         Begun next = begun.get();
         if (next != null && next.metadata() != null) {
-            machine.readConcurrently(open -> {
+            managed.readConcurrently(open -> {
                 if (begun.compareAndSet(next, null)) {
                     finish(next.attempt(), next.metadata());
                 }
@@ -292,7 +292,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         } catch (Exception | Error failure) {
             attempt.discard();
             if (!isStopping) {
-                machine.requestReopenAfter(failure);
+                managed.requestReopenAfter(failure);
                 fail(failure, attempt.isCorrupt());
             }
         }
@@ -432,14 +432,14 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         @Override
         public CompletableFuture<Boolean> validate() throws IOException {
             Path staged = files.stage();
-            node.applier().execute(() -> machine.verifyCheckpoint(staged)
+            node.applier().execute(() -> managed.verifyCheckpoint(staged)
                     .ifPresentOrElse(failure -> reject(staged, failure), () -> tryToOpen(staged, MIN_LOCK_NANOS)));
             return isValid;
         }
 
         private void tryToOpen(Path staged, long lockNanos) {
             try {
-                machine.tryCheckpoint(staged, metadata, lockNanos)
+                managed.tryCheckpoint(staged, metadata, lockNanos)
                         .ifPresentOrElse(failure -> reject(staged, failure), () -> isValid.complete(true));
             } catch (TimeoutException inUse) {
                 LOG.info("the leader's checkpoint at index {} waits: {}", metadata.index(), inUse.getMessage());
@@ -561,6 +561,6 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public void close() {
         markers.close();
-        machine.close();
+        managed.close();
     }
 }

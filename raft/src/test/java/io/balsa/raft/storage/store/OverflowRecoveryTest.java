@@ -323,8 +323,9 @@ class OverflowRecoveryTest {
         failsToClose = true;
         interruptRead();
 
-        assertThat(machine.tryCheckpoint(data, snapshotAt(9), 0)).isPresent();
-        assertThatThrownBy(() -> machine.tryCheckpoint(data, snapshotAt(9), 0)).hasMessageContaining("failed to close");
+        assertThat(machine.managed().tryCheckpoint(data, snapshotAt(9), 0)).isPresent();
+        assertThatThrownBy(() -> machine.managed().tryCheckpoint(data, snapshotAt(9), 0))
+                .hasMessageContaining("failed to close");
     }
 
     private static SnapshotMetadata snapshotAt(long index) {

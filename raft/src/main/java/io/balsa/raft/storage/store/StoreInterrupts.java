@@ -62,7 +62,7 @@ final class StoreInterrupts {
      * hidden the interrupt, or may not have returned yet.
      */
     boolean hasClosedChannel(Throwable failure) {
-        return (wasShared || wasInterrupted()) && hasCause(failure, ClosedChannelException.class);
+        return (wasShared || interrupts.get() > 0) && hasCause(failure, ClosedChannelException.class);
     }
 
     /** Also accepts a failure that names no channel, since a store need not keep the causes of its exceptions. */

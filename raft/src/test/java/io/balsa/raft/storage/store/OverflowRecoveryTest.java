@@ -251,13 +251,17 @@ class OverflowRecoveryTest {
     }
 
     private void interruptRead() {
+        interruptRead(true);
+    }
+
+    private void interruptRead(boolean isShared) {
         machine.runRead(
                 store -> {
                     Thread.currentThread().interrupt();
                     return null;
                 },
                 machine.store(),
-                true);
+                isShared);
         assertThat(Thread.interrupted()).isTrue();
     }
 
@@ -336,19 +340,20 @@ class OverflowRecoveryTest {
     void aClosedChannelOfTheFunctionItselfReopensNothing() throws IOException {
         applyHistory(2);
         Store before = machine.store();
-        meetClosedChannel();
+        meetClosedChannel(true);
 
         apply(command(3, "c"));
         assertThat(machine.store()).isSameAs(before);
     }
 
-    @Test
-    void aChannelThatOnlyReadsUseIsReopenedAlsoAfterASync() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aChannelThatOnlyReadsUseIsReopenedAlsoAfterASync(boolean isShared) throws IOException {
         applyHistory(2);
         Store before = machine.store();
-        interruptRead();
+        interruptRead(isShared);
         sync();
-        meetClosedChannel();
+        meetClosedChannel(isShared);
 
         apply(command(3, "c"));
         assertThat(machine.store()).isNotSameAs(before);
@@ -360,13 +365,13 @@ class OverflowRecoveryTest {
         }
     }
 
-    private void meetClosedChannel() {
+    private void meetClosedChannel(boolean isShared) {
         assertThatThrownBy(() -> machine.runRead(
                         store -> {
                             throw new UncheckedIOException(new ClosedChannelException());
                         },
                         machine.store(),
-                        true))
+                        isShared))
                 .isInstanceOf(UncheckedIOException.class);
     }
 

@@ -61,7 +61,7 @@ abstract class Request extends CompletableFuture<ClientResponse> {
         return count;
     }
 
-    /** Makes its {@link #count} final. */
+    /** Lets no further request join it, so that its {@link #count} can no longer grow. */
     void seal() {}
 
     RequestTable table() {

@@ -139,13 +139,7 @@ final class ReadBatch<M> implements FunctionBatch {
     private void failAllButLast(Throwable failure) {
         seal();
         for (int i = taken.getAndAccumulate(size - 1, Math::max); i < size - 1; i++) {
-            FunctionRead<M, ?> read = take(i);
-            try {
-                completeLater(read, BatchCalls.copyOf(failure));
-            } catch (RuntimeException | Error lost) {
-                calls.release();
-                failAfter(lost, read);
-            }
+            completeLater(take(i), failure);
         }
     }
 
@@ -178,10 +172,22 @@ final class ReadBatch<M> implements FunctionBatch {
 
     /** A read counts until its completion runs, so the queue of a stuck executor stays bounded. */
     private void completeLater(FunctionRead<M, ?> read, Throwable failure) {
-        calls.complete(() -> {
-            calls.release();
-            read.complete(failure);
-        });
+        try {
+            calls.complete(() -> completeNow(read, failure));
+        } catch (RuntimeException | Error notSubmitted) {
+            FullHeap.outlast(notSubmitted);
+            completeNow(read, failure);
+        }
+    }
+
+    /** @param failure of the call; null if the read's function has run */
+    private void completeNow(FunctionRead<M, ?> read, Throwable failure) {
+        calls.release();
+        try {
+            read.complete(failure == null ? null : BatchCalls.copyOf(failure));
+        } catch (RuntimeException | Error lost) {
+            failAfter(lost, read);
+        }
     }
 
     /** A node that hangs may keep the batch, and must not keep the functions and their results with it. */

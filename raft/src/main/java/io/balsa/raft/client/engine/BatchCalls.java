@@ -4,7 +4,6 @@ import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -88,14 +87,9 @@ public final class BatchCalls {
         room.leave(0);
     }
 
-    /** Runs a task on the client's executor, or here if that fails. */
+    /** Runs a task on the client's executor, or here if that rejects it. */
     public void complete(Runnable completion) {
-        try {
-            dispatcher.complete(completion);
-        } catch (RuntimeException | OutOfMemoryError | InternalError notSubmitted) {
-            FullHeap.outlast(notSubmitted);
-            completion.run();
-        }
+        dispatcher.complete(completion);
     }
 
     /** The failure of a call for one of its reads. Each gets its own, since applications add suppressed exceptions. */

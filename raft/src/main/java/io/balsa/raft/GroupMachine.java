@@ -245,7 +245,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     /** Describes the failure. Every member has the same entry, and applies it again after each start. */
     private String describe(LogEntry entry, Throwable failure) {
-        String state = replica.state().get().getClass().getSimpleName();
+        String state = replica.stateType().getSimpleName();
         return entry.type() == EntryType.COMMAND
                 ? state + " failed on the command at index " + entry.index() + ", of " + entry.payload().length
                         + " bytes, with " + failure

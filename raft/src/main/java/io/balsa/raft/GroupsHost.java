@@ -612,8 +612,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             }
         }
         failures.remove(group);
-        member.start.complete(Optional.of(
-                new Started(started, node, assembly, replica.state().get().getClass())));
+        member.start.complete(Optional.of(new Started(started, node, assembly, replica.stateType())));
         assembly.onMembersApplied(driver.catalog::membersApplied);
         driver.catalog.membersApplied();
         return started;

@@ -93,6 +93,13 @@ record Replica<M>(
         return machine instanceof DiskMachine<?> disk ? open -> disk.runRead(query, open, false) : query;
     }
 
+    /** The class of the state of a node that has started. */
+    Class<?> stateType() {
+        return machine instanceof DiskMachine<?> disk
+                ? disk.storeType()
+                : state.get().getClass();
+    }
+
     Replica<M> asLoaded() {
         return new Replica<>(state, machine, sessions, store, true);
     }

@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.balsa.raft.port.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -167,6 +170,39 @@ class InterruptedReadTest extends GroupFixture {
             assertThat(Thread.interrupted()).isEqualTo(!how.name().endsWith("CLEARED"));
             return !before.channel.isOpen();
         });
+    }
+
+    @Test
+    void aHostFinishesTheStartOfAReplicaWhoseStoreIsBeingReopened() throws Exception {
+        CompletableFuture<Void> reopening = new CompletableFuture<>();
+        CompletableFuture<Void> created = new CompletableFuture<>();
+        DiskState.Opener<ChannelStore> opener = directory -> {
+            if (!stores.isEmpty()) {
+                reopening.complete(null);
+                created.join();
+            }
+            return new ChannelStore(directory, Kind.HOSTED);
+        };
+        RaftGroups host = new Members("n1")
+                .addTo(RaftGroups.builder("n1"))
+                .dataDirectory(data)
+                .requestTimeout(TIMEOUT)
+                .eachGroup(setup -> setup.diskState(opener).onStart(replica -> {
+                    CompletableFuture<?> unused = replica.read(LOCAL, store -> {
+                        throw new UncheckedIOException(new ClosedByInterruptException());
+                    });
+                    await(reopening::isDone);
+                }))
+                .open();
+        open.add(host);
+        try {
+            CompletableFuture<?> unused = host.create("words", List.of("n1"), Map.of());
+            await(() -> reopening.isDone()
+                    && host.group("words", ChannelStore.class).isPresent());
+        } finally {
+            created.complete(null);
+        }
+        propose(host.group("words", ChannelStore.class).orElseThrow(), "a");
     }
 
     /** Proposes without waiting in between, and requires each command's own result. */

@@ -73,6 +73,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         return managed.current();
     }
 
+    /** The class of the store, also while it is being reopened. From any thread, once the node has started. */
+    public Class<?> storeType() {
+        return managed.type();
+    }
+
     /** The last entry that a read may have seen so far. The store is ahead of the node during a batch, and after a restart. From any thread. */
     public long visibleIndex() {
         return managed.visibleIndex();
@@ -316,7 +321,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     public Snapshot cutSnapshot() {
         if (!Arrays.equals(managed.readPosition(), managed.position().encode(group))) {
             throw new IllegalStateException(
-                    managed.current().getClass().getSimpleName()
+                    managed.type().getSimpleName()
                             + ".position() does not return what the last apply() was given. Store the position with every batch, also an empty one");
         }
         if (!isConcurrent) {

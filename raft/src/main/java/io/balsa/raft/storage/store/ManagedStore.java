@@ -62,6 +62,8 @@ final class ManagedStore<S extends DiskState> {
     /** Null while it is closed. */
     private volatile S store;
 
+    private volatile Class<?> type;
+
     private StorePosition position = StorePosition.EMPTY;
 
     /** The {@link RunningCopy#overflows} before the store last worked. It may report a failure of its own threads only at its next write. */
@@ -128,6 +130,11 @@ final class ManagedStore<S extends DiskState> {
         return store;
     }
 
+    /** See {@link DiskMachine#storeType}. From any thread. */
+    Class<?> type() {
+        return type;
+    }
+
     StorePosition position() {
         return position;
     }
@@ -191,6 +198,7 @@ final class ManagedStore<S extends DiskState> {
         interrupts = new StoreInterrupts();
         closedChannel.set(null);
         store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
+        type = store.getClass();
         byte[] stored = call("return its position", store::position);
         position = StorePosition.decode(stored, group)
                 .or(() -> formerGroup.flatMap(former -> StorePosition.decode(stored, former)))

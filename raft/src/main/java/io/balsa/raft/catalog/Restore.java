@@ -152,21 +152,21 @@ public record Restore(Incarnation wanted, Configuration former) {
         List<String> coming = Stream.concat(known.addedVoters().stream(), catalog.leaderSteps.nextHosts(name).stream())
                 .map(NodeId::name)
                 .toList();
+        // After another restore, nothing reports the voters that were removed.
+        String ofRemoved = known.members().removed().isEmpty()
+                ? ""
+                : ". A restore or recover(group) stops counting the removed ones";
         if (!coming.isEmpty()) {
             return Optional.of(new Shortfall(
                     lack + coming
                             + " have not caught up. If they lack disk space, delete copies in replaced/ there. If they can't open its data, "
-                            + WAY_BACK,
+                            + WAY_BACK + ofRemoved,
                     false));
         } else if (hasShrunkOnPurpose(known, catalog.roster())) {
             return Optional.empty();
         }
-        return Optional.of(new Shortfall(
-                lack + "start or add other hosts, and call join(group) there"
-                        + (known.members().removed().isEmpty()
-                                ? ""
-                                : ". A restore or recover(group) stops counting the removed ones"),
-                true));
+        return Optional.of(
+                new Shortfall(lack + "start or add other hosts, and call join(group) there" + ofRemoved, true));
     }
 
     /** Whether all voters were added, and an operator has removed some. A leader removes only the members of hosts that leave. */

@@ -23,7 +23,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Restores good and flawed backups over two groups of three voters, while hosts crash, die, and are added, drained, removed, replaced and
@@ -46,6 +45,9 @@ public final class SimulatedGroupRestores {
 
     /** The hosts that may die or be removed; together they may be the majority of a group. */
     private final List<NodeId> mortal;
+
+    /** The hosts that every roster has had since before the faults, and that never leave. */
+    private List<NodeId> lasting = List.of();
 
     private final Map<String, Acknowledged> latest = new HashMap<>();
     private long backups;
@@ -96,6 +98,11 @@ public final class SimulatedGroupRestores {
         network.repeat(Long.MAX_VALUE, 600, this::propose);
         world.demand(SETTLING, () -> NAMES.stream().allMatch(this::isWhole), "the groups did not start");
         network.invariants.established.addAll(NAMES);
+        lasting = IDS.stream()
+                .filter(id -> !mortal.contains(id))
+                .filter(id -> servers().stream()
+                        .allMatch(server -> server.catalog.roster().members().contains(id)))
+                .toList();
 
         long untilNanos = world.nowNanos() + CHAOS_NANOS;
         network.repeat(untilNanos, random.nextInt(3_000, 12_000), this::restoreAny);
@@ -324,7 +331,15 @@ public final class SimulatedGroupRestores {
     private boolean isReported(String name) {
         boolean isGood = servers().stream().noneMatch(server -> server.failedStarts.contains(name));
         return allReport(name, "")
-                && !(isGood && serves(name) && allReport(name, "have not caught up") && hasSpareHost(name));
+                && !(isGood && serves(name) && allReport(name, "have not caught up") && hasSpareHost(name))
+                && !(allReport(name, "call join") && allReport(name, "stops counting") && hadSubstitute(name));
+    }
+
+    /** Whether a host could have taken the place of a removed voter at any time. */
+    private boolean hadSubstitute(String name) {
+        return lasting.stream()
+                .flatMap(id -> network.hosts.get(id).server().stream())
+                .anyMatch(server -> server.catalog.replicaId(name).isEmpty());
     }
 
     private boolean hasSpareHost(String name) {
@@ -333,13 +348,7 @@ public final class SimulatedGroupRestores {
     }
 
     private boolean allReport(String name, String text) {
-        return servers().stream().allMatch(server -> reports(server, name, text));
-    }
-
-    private static boolean reports(Server server, String name, String text) {
-        HostsView view = HostsView.of(server.catalog);
-        return Stream.concat(view.problems().stream(), view.warnings().stream())
-                .anyMatch(problem -> problem.contains("group '" + name + "'") && problem.contains(text));
+        return servers().stream().allMatch(server -> server.reports(name, text));
     }
 
     private void pass(long millis) {

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One machine of a {@link HostNetwork}: its disk, and a process with Balsa's catalog and a whole node per replica. */
 final class SimulatedHost {
@@ -279,9 +280,7 @@ final class SimulatedHost {
                     backup.definition(),
                     Configuration.of(Map.of(catalog.roster().idOf(id), id + ":7000")),
                     new UUID(0, random.nextLong()));
-            if (HostsView.of(catalog).warnings().stream()
-                    .anyMatch(warning ->
-                            warning.contains("group '" + group + "'") && warning.contains("stops counting"))) {
+            if (reports(group, "stops counting")) {
                 cluster.shrunk.add(group);
             }
             cluster.backups.put(restore.wanted().properties(), backup);
@@ -289,6 +288,13 @@ final class SimulatedHost {
             orders.put(group, new Order(restore, backup));
             crashIfDue();
             return carryOut(group, orders.get(group));
+        }
+
+        /** Whether a problem or a warning about the group has this text. */
+        boolean reports(String group, String text) {
+            HostsView view = HostsView.of(catalog);
+            return Stream.concat(view.problems().stream(), view.warnings().stream())
+                    .anyMatch(problem -> problem.contains("group '" + group + "'") && problem.contains(text));
         }
 
         private CompletableFuture<Void> carryOut(String group, Order order) {

@@ -153,9 +153,10 @@ public record Restore(Incarnation wanted, Configuration former) {
                 .map(NodeId::name)
                 .toList();
         // After another restore, nothing reports the voters that were removed.
-        String ofRemoved = known.members().removed().isEmpty()
-                ? ""
-                : ". A restore or recover(group) stops counting the removed ones";
+        boolean forgetsVoters =
+                !known.members().removed().isEmpty() && votingHosts(known).size() < former;
+        String ofRemoved =
+                forgetsVoters ? ". A restore or recover(group) stops counting the voters that were removed" : "";
         if (!coming.isEmpty()) {
             return Optional.of(new Shortfall(
                     lack + coming

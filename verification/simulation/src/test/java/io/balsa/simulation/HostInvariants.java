@@ -23,6 +23,9 @@ final class HostInvariants {
     /** The hosts whose promises an operator has waived. */
     final Set<NodeId> abandoned = new HashSet<>();
 
+    /** Of the hosts that a scenario has put here, those that every roster has had since. */
+    final Set<NodeId> lasting = new HashSet<>();
+
     private final World world;
 
     /** Per name, the latest incarnation whose data has passed a trial. */
@@ -87,6 +90,7 @@ final class HostInvariants {
 
     /** When the earlier views go, no majority of them may still decide alone, and the new one must know what they have decided. */
     void onRoster(NodeId host, Roster before, Roster next) {
+        lasting.retainAll(next.members());
         next.views().forEach(view -> votes.add(new Vote(next.idOf(host), next.epoch(), view)));
         if (next.epoch() > epoch && epoch > 0) {
             Set<NodeId> members = next.views().iterator().next();

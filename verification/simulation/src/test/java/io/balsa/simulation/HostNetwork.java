@@ -34,8 +34,11 @@ final class HostNetwork {
     /** The hosts that get no rosters, and keep reporting their old one. */
     final Set<NodeId> losingRosters = new HashSet<>();
 
-    /** The groups that an operator has restored despite the warning that this keeps them smaller. */
-    final Set<String> shrunk = new HashSet<>();
+    /** The voters left to each group that an operator has restored despite the warning that this keeps it smaller. */
+    final Map<String, Integer> shrunk = new HashMap<>();
+
+    /** The hosts that should get a voter, by the properties of the restored incarnation. */
+    final Map<Map<String, String>, List<NodeId>> formerHosts = new HashMap<>();
 
     /** By the properties of the incarnation that starts from them, which are unique. */
     final Map<Map<String, String>, SimulatedBackup> backups = new HashMap<>();

@@ -7,6 +7,7 @@ import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -23,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Restores good and flawed backups over two groups of three voters, while hosts crash, die, and are added, drained, removed, replaced and
@@ -45,9 +47,6 @@ public final class SimulatedGroupRestores {
 
     /** The hosts that may die or be removed; together they may be the majority of a group. */
     private final List<NodeId> mortal;
-
-    /** The hosts that every roster has had since before the faults, and that never leave. */
-    private List<NodeId> lasting = List.of();
 
     private final Map<String, Acknowledged> latest = new HashMap<>();
     private long backups;
@@ -98,11 +97,10 @@ public final class SimulatedGroupRestores {
         network.repeat(Long.MAX_VALUE, 600, this::propose);
         world.demand(SETTLING, () -> NAMES.stream().allMatch(this::isWhole), "the groups did not start");
         network.invariants.established.addAll(NAMES);
-        lasting = IDS.stream()
-                .filter(id -> !mortal.contains(id))
-                .filter(id -> servers().stream()
-                        .allMatch(server -> server.catalog.roster().members().contains(id)))
-                .toList();
+        IDS.stream().filter(id -> !mortal.contains(id)).forEach(network.invariants.lasting::add);
+        servers()
+                .forEach(server -> network.invariants.lasting.retainAll(
+                        server.catalog.roster().members()));
 
         long untilNanos = world.nowNanos() + CHAOS_NANOS;
         network.repeat(untilNanos, random.nextInt(3_000, 12_000), this::restoreAny);
@@ -318,7 +316,7 @@ public final class SimulatedGroupRestores {
                 .filter(server -> server.catalog.replicaId(name).isPresent())
                 .toList();
         return serves(name)
-                && (owners.size() >= VOTERS || network.shrunk.contains(name))
+                && owners.size() >= Math.min(VOTERS, network.shrunk.getOrDefault(name, VOTERS))
                 && owners.stream()
                         .map(server -> server.replicas.get(name))
                         .allMatch(replica -> replica != null
@@ -335,11 +333,23 @@ public final class SimulatedGroupRestores {
                 && !(allReport(name, "call join") && allReport(name, "stops counting") && hadSubstitute(name));
     }
 
-    /** Whether a host could have taken the place of a removed voter at any time. */
+    /** Whether the restore has reached all former hosts, and another could always have replaced one of them. */
     private boolean hadSubstitute(String name) {
-        return lasting.stream()
-                .flatMap(id -> network.hosts.get(id).server().stream())
-                .anyMatch(server -> server.catalog.replicaId(name).isEmpty());
+        boolean hasTriedAll = servers().stream()
+                .flatMap(server -> Stream.ofNullable(server.replicas.get(name)))
+                .anyMatch(this::hasHadAllFormerHosts);
+        return hasTriedAll
+                && network.invariants.lasting.stream()
+                        .flatMap(id -> network.hosts.get(id).server().stream())
+                        .anyMatch(server -> server.catalog.replicaId(name).isEmpty());
+    }
+
+    private boolean hasHadAllFormerHosts(SimulatedHost.Replica replica) {
+        Configuration members = replica.node.members();
+        return Stream.concat(members.members().stream(), members.removed().stream())
+                .map(Incarnation::hostOf)
+                .toList()
+                .containsAll(network.formerHosts.getOrDefault(replica.incarnation.properties(), IDS));
     }
 
     private boolean hasSpareHost(String name) {

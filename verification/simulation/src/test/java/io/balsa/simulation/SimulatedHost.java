@@ -281,8 +281,10 @@ final class SimulatedHost {
                     Configuration.of(Map.of(catalog.roster().idOf(id), id + ":7000")),
                     new UUID(0, random.nextLong()));
             if (reports(group, "stops counting")) {
-                cluster.shrunk.add(group);
+                cluster.shrunk.merge(group, restore.former().voters().size(), Math::min);
             }
+            cluster.formerHosts.put(
+                    restore.wanted().properties(), restore.former().voters());
             cluster.backups.put(restore.wanted().properties(), backup);
             crashIfDue();
             orders.put(group, new Order(restore, backup));

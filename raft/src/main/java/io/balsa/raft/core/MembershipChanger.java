@@ -118,7 +118,8 @@ final class MembershipChanger {
         NodeId id = add.id();
         if (current.removed().contains(id)) {
             return Verdict.invalid(
-                    id + " was removed from this group; its name can come back with an empty data directory");
+                    id + " was removed from this group, so add its server under a new ID and without data. To keep its"
+                            + " name, start it empty, restart it if it asks for that, and add it once it waits");
         }
         if (current.isMember(id)) {
             boolean same = current.addresses().getOrDefault(id, "").equals(add.address());

@@ -196,6 +196,24 @@ class ImportStateTest extends GroupFixture {
     }
 
     @Test
+    @Tag("slow")
+    void anImportAfterTheGroupHasRunEmptyNeedsAllDirectoriesMovedAway() throws Exception {
+        List<RaftGroup<Words>> empty = members.addresses.keySet().stream()
+                .map(id -> start(member(id).state(Words::new)))
+                .toList();
+        empty.forEach(group -> group.awaitReady(TIMEOUT));
+        closeAll();
+
+        assertThatThrownBy(() -> imported("n1", "tea")).hasMessageContaining("do that on all members");
+
+        for (String id : members.addresses.keySet()) {
+            Files.move(data.resolve(id), data.resolve(id + "-away"));
+        }
+        assertThat(wordsOf(add(imported("n1", "tea"), member("n2").state(Words::new))))
+                .isEqualTo(Map.of("drink", "tea"));
+    }
+
+    @Test
     void wrongSettingsCreateNothing() throws IOException {
         assertThatThrownBy(() -> member("n1").join().state(Words::new).importState(loaded("tea")))
                 .hasMessageContaining("remove join()");

@@ -387,6 +387,29 @@ class RestoreRulesTest {
         assertThat(add(keep(alone.start()), "salt")).isEqualTo("tea milk salt");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "other, data import --from, db, tea",
+        "other, backup restore, n1/saved.backup, tea milk",
+        "other, recover --yes --from, former, tea milk",
+        "shop, data restore --from, former, tea milk"
+    })
+    void aNewlyFormattedVolumeCountsAsEmpty(String cluster, String command, String source, String words)
+            throws Exception {
+        add(imported("n1"), "milk");
+        balsa("backup save " + path("backup"), "n1").succeeded();
+        closeAll();
+        Files.move(path("n1"), path("former"));
+        Files.createDirectories(path("n1/lost+found"));
+        Files.move(path("backup"), path("n1/saved.backup"));
+
+        make(cluster, "n1", command, source).succeeded();
+
+        assertThat(add(keep(member(cluster, "n1", IDS).start()), "salt")).isEqualTo(words + " salt");
+        assertThat(path("n1/lost+found")).isDirectory();
+        assertThat(path("n1/saved.backup")).exists();
+    }
+
     @Test
     void theDirectoryOfARunningMemberIsNotRead() throws Exception {
         imported("n1");

@@ -23,14 +23,12 @@ import io.balsa.raft.storage.metadata.Introduction;
 import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
 import io.balsa.raft.storage.snapshot.SnapshotEncoder;
+import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Creates the data directory of a node whose cluster does not begin empty, but with a given state. */
 public final class DirectoryOfNewCluster {
@@ -40,7 +38,7 @@ public final class DirectoryOfNewCluster {
     /**
      * Checks that a new directory can be made.
      *
-     * @throws DataDirectoryException if it exists and is not empty
+     * @throws DataDirectoryException if it has any of Balsa's data. Other files may be there
      */
     public static void requireEmpty(Path directory) {
         requireEmpty(directory, "");
@@ -52,20 +50,29 @@ public final class DirectoryOfNewCluster {
     }
 
     private static void requireEmpty(Path directory, String advice) {
-        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
-            if (files.findAny().isPresent()) {
+        try {
+            List<Path> data = OwnFileNames.dataIn(directory);
+            if (!data.isEmpty()) {
                 throw new DataDirectoryException(
                         Reason.NOT_WRITABLE,
                         "data directory " + directory + " is not empty; " + advice
-                                + "stop its node and move its content away first");
+                                + "stop its node and move its content away first" + explain(directory, data.get(0)));
             }
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
         }
     }
 
+    private static String explain(Path directory, Path found) {
+        boolean isMember = StoppedNode.ownerOf(directory).isPresent()
+                && GroupLayout.groupOf(String.valueOf(directory.getFileName())).isEmpty();
+        return isMember
+                ? ". To replace the state of its cluster, do that on all members, or the others go on serving theirs"
+                : ". Balsa takes '" + found.getFileName() + "' for its own data";
+    }
+
     /**
-     * Creates the directory of the only node of a new cluster. If this fails, the directory is empty again.
+     * Creates the directory of the only node of a new cluster. If this fails, it deletes what it has written.
      *
      * @param metadata the members of the new cluster, and the entry after which its log begins
      * @param keys encrypt the state, if they have a current one
@@ -184,19 +191,17 @@ public final class DirectoryOfNewCluster {
         }
     }
 
+    /** None of Balsa's names was in the directory before, so this deletes only what the attempt has written. */
     private static void empty(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            List<Path> deepestFirst = files.filter(file -> !file.equals(directory))
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
+        try {
+            for (Path written : OwnFileNames.in(directory)) {
+                StoreDirectory.delete(written);
             }
         } catch (IOException e) {
             throw new DataDirectoryException(
                     Reason.NOT_WRITABLE,
                     "data directory " + directory + " could not be made, and can't be emptied again: " + e
-                            + "; delete its content",
+                            + "; delete Balsa's files in it",
                     e);
         }
     }

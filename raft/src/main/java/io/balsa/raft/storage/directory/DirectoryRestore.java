@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Makes a data directory from a copy of another. Log and snapshots are copied. The new directory gets a store id of its own, and a later
@@ -28,15 +27,9 @@ final class DirectoryRestore {
     static void restore(
             Path backup, Path target, String clusterId, NodeId nodeId, long leastTerm, Map<NodeId, byte[]> storeIds) {
         checkIsOfOneNode(backup, clusterId);
+        DirectoryOfNewCluster.requireEmpty(target);
         try {
             DurableFiles.createDirectories(target);
-            try (Stream<Path> files = Files.list(target)) {
-                if (files.findAny().isPresent()) {
-                    throw new DataDirectoryException(
-                            Reason.NOT_WRITABLE,
-                            "data directory " + target + " is not empty; move its content away first");
-                }
-            }
             for (String name :
                     List.of(MembersFile.FOUNDERS, StateKind.FILE, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
                 if (Files.exists(backup.resolve(name))) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.adapter;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
  */
 @Deprecated(forRemoval = false)
 public final class DataDirectory implements MarkedDirectory, AutoCloseable {
+    private static final Log LOG = Log.of(DataDirectory.class);
+
     final io.balsa.raft.storage.directory.DataDirectory opened;
 
     private DataDirectory(io.balsa.raft.storage.directory.DataDirectory opened) {
@@ -40,6 +43,13 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
 
     @Override
     public Lineage addMark() {
+        // A node that the application has assembled has no monitor, which would report this.
+        opened.checkFiles()
+                .ifPresent(file -> LOG.warn(
+                        "node {} can't restart, since {} was deleted, moved or replaced;"
+                                + " save a backup before you stop it",
+                        opened.nodeId(),
+                        file));
         return opened.addMark();
     }
 

@@ -23,6 +23,7 @@ import io.balsa.raft.storage.log.SharedGroupLogs;
 import io.balsa.raft.storage.metadata.FileHardStateStorage;
 import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
+import io.balsa.raft.storage.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
 
     private final Path directory;
     private final DirectoryLock lock;
+    private final RestartFiles restartFiles;
     private DirectoryIdentity identity;
     private DataEncryption encryption;
     /** Null until the keys are known. */
@@ -55,6 +57,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
     private DataDirectory(Path directory, DirectoryLock lock) {
         this.directory = directory;
         this.lock = lock;
+        this.restartFiles = new RestartFiles(directory);
     }
 
     /** The node that owns a directory. */
@@ -145,7 +148,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         }
     }
 
-    /** An interrupted format leaves no term, vote or entry. If there are any, node.properties was lost. */
+    /** An interrupted format leaves no term, vote, entry or snapshot. If there are any, node.properties was lost. */
     private void checkHoldsNoData() {
         Path missing = DirectoryIdentity.fileIn(directory);
         try {
@@ -156,6 +159,12 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
                     && !FileHardStateStorage.open(hardStateFile()).load().equals(HardState.INITIAL)) {
                 throw DirectoryFailures.damaged(
                         directory, "it has a term and vote, but " + missing + " is missing", null);
+            }
+            Path snapshots = directory.resolve(SNAPSHOTS);
+            if (Files.isDirectory(snapshots)
+                    && !SnapshotFiles.list(snapshots, "*" + SnapshotFiles.SUFFIX)
+                            .isEmpty()) {
+                throw DirectoryFailures.damaged(directory, "it has a snapshot, but " + missing + " is missing", null);
             }
         } catch (StorageException e) {
             throw DirectoryFailures.damaged(directory, e.getMessage(), e);
@@ -228,7 +237,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * @throws StorageException if they are missing or damaged
      */
     public FileHardStateStorage openHardState() {
-        return FileHardStateStorage.open(hardStateFile());
+        return FileHardStateStorage.openPrepared(hardStateFile(), restartFiles::recreateDirectories);
     }
 
     /**
@@ -282,10 +291,13 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
 
     private LogStorage openOwnLog(LogStorageKind kind, LogOptions options) {
         requireKeys();
-        if (keyRegister.isPlain()) {
-            return LogKinds.open(kind, logDirectory(), options, Syncer.DISK);
+        boolean isPlain = keyRegister.isPlain();
+        SegmentedLogStorage log =
+                LogKinds.open(kind, logDirectory(), isPlain ? options : encryptedOptions(options), Syncer.DISK);
+        restartFiles.watchLog(log, Optional.of(log.neededFiles()));
+        if (isPlain) {
+            return log;
         }
-        LogStorage log = LogKinds.open(kind, logDirectory(), encryptedOptions(options), Syncer.DISK);
         try {
             keyRegister.logOpened(log);
             return new EncryptedLogStorage(log, encryption, options, keyRegister::review);
@@ -322,6 +334,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         LogStorage log = openSharedLog(logs, group);
         try {
             keyRegister.logIsElsewhere();
+            restartFiles.watchLog(log, Optional.empty());
             return log;
         } catch (RuntimeException | Error e) {
             log.close();
@@ -423,7 +436,23 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      */
     public FileSnapshotStorage openSnapshots() {
         requireKeys();
-        return FileSnapshotStorage.open(directory.resolve(SNAPSHOTS), Syncer.DISK, encryption, keyRegister::review);
+        FileSnapshotStorage snapshots =
+                FileSnapshotStorage.open(directory.resolve(SNAPSHOTS), Syncer.DISK, encryption, () -> {
+                    restartFiles.noteStore();
+                    keyRegister.review();
+                });
+        restartFiles.watchSnapshots(snapshots);
+        return snapshots;
+    }
+
+    /**
+     * Checks the files that a restart needs. It also creates deleted directories again, so that the node can still vote
+     * and write a snapshot for a backup. From any thread that may wait for the disk.
+     *
+     * @return one that was deleted, moved or replaced
+     */
+    public Optional<Path> checkFiles() {
+        return restartFiles.check();
     }
 
     /**
@@ -438,6 +467,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
     /** Unlocks the directory. Close everything that was opened from it first. Closing twice does nothing. */
     @Override
     public void close() {
+        restartFiles.close();
         try {
             lock.close();
         } catch (IOException e) {

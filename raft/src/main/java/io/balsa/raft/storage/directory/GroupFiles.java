@@ -57,6 +57,11 @@ public final class GroupFiles {
         return Files.exists(entryFile(directory.resolve(CATALOG), group));
     }
 
+    /** The file of a group's entry in the catalog, if it has one. */
+    public Optional<Path> entryFileOf(String group) {
+        return Optional.of(entryFile(catalog, group)).filter(Files::exists);
+    }
+
     public SharedGroupLogs logs() {
         return logs;
     }
@@ -178,6 +183,14 @@ public final class GroupFiles {
 
     /** Replaces an entry, atomically and durably. */
     public void save(String group, byte[] entry) {
+        try {
+            // A host whose files were deleted must still take part in the replacement of the others.
+            if (Files.notExists(catalog) && Files.exists(directory)) {
+                DurableFiles.createDirectories(catalog);
+            }
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("create", catalog, e);
+        }
         write(entryFile(catalog, group), entry);
     }
 

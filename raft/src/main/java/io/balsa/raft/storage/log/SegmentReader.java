@@ -110,9 +110,18 @@ final class SegmentReader implements AutoCloseable {
                 "damaged log: " + file(location.segment()) + " at position " + location.position() + ": " + what);
     }
 
-    private Path file(int segment) {
+    Path file(int segment) {
         Path active = SegmentFiles.active(directory, segment);
         return Files.exists(active) ? active : SegmentFiles.sealed(directory, segment);
+    }
+
+    /** Opens a segment now, so that followers can still get its entries if its file is deleted. */
+    void keepOpen(int segment) {
+        try {
+            channel(segment);
+        } catch (IOException e) {
+            // The first read tries again, and reports the failure.
+        }
     }
 
     private void readFully(int segment, ByteBuffer bytes, long position) throws IOException {

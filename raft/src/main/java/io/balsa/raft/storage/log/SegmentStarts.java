@@ -3,6 +3,7 @@ package io.balsa.raft.storage.log;
 import io.balsa.raft.storage.log.DurableMark.Base;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Knows the first record of each segment, and so the segments at which the log can begin. Used by one thread. */
@@ -47,6 +48,11 @@ final class SegmentStarts {
         return there.segment() == start.segment()
                 && there.firstIndex() == first
                 && index.locate(first - 1).segment() < start.segment();
+    }
+
+    /** The segments that have records. */
+    Set<Integer> segments() {
+        return starts.keySet();
     }
 
     /** Forgets the segments below a number. */

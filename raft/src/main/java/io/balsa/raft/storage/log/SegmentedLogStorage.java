@@ -42,6 +42,7 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
     private final SegmentStarts starts;
     private final SegmentReader reader;
     private final SegmentWriter writer;
+    private final NeededLogFiles needed;
 
     private final SyncedTail synced;
     private final LogRecordEncoder encoder;
@@ -65,6 +66,9 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
         this.synced = new SyncedTail(mark);
         this.encoder = new LogRecordEncoder(mark.mark().salt());
         this.maxPayloadBytes = opened.options().maxPayloadBytes();
+        this.needed = new NeededLogFiles(directory, reader);
+        starts.segments().forEach(needed::addRecovered);
+        needed.addWritten(writer.segment());
     }
 
     /**
@@ -203,7 +207,8 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
                 // The mark covers the whole segment before the next one exists.
                 syncSegment();
                 synced.moveMark();
-                writer.beginNextSegment();
+                needed.recreateDeletedDirectory();
+                beginNextSegment();
             }
             long number = lastNumber + 1;
             int position =
@@ -217,6 +222,16 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
         } catch (IOException e) {
             throw failed(DurableFiles.writeFailure("write to", mark.file(), e));
         }
+    }
+
+    private void beginNextSegment() {
+        writer.beginNextSegment();
+        needed.addWritten(writer.segment());
+    }
+
+    /** The files without which this log can't be opened again. */
+    public NeededLogFiles neededFiles() {
+        return needed;
     }
 
     @Override
@@ -378,7 +393,7 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
         LogChecks.checkReset(firstIndex);
         int segment = writer.segment() + 1;
         moveBeginning(new DurableMark.Base(segment, lastNumber, firstIndex), () -> {
-            writer.beginNextSegment();
+            beginNextSegment();
             starts.forgetBelow(segment);
             index.reset(firstIndex);
             unsyncedBytes = 0;
@@ -391,7 +406,9 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
      */
     private void moveBeginning(DurableMark.Base base, Runnable takeUp) {
         try {
+            needed.recreateDeletedDirectory();
             synced.moveMark(base);
+            needed.forgetBelow(base.segment());
             takeUp.run();
             for (Path earlier :
                     SegmentFiles.list(directory).headMap(base.segment(), false).values()) {
@@ -413,6 +430,7 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
         closed = true;
         // Each resource is closed, also if closing another one fails.
         try (mark;
+                needed;
                 reader;
                 writer) {
             if (failure == null) {

@@ -29,6 +29,7 @@ public final class FileHardStateStorage implements HardStateStorage {
     private final Path promiseFile;
     private final Path foundersFile;
     private final Syncer syncer;
+    private Runnable beforeSave = () -> {};
     private StorageException failure;
 
     private FileHardStateStorage(Path file, Syncer syncer) {
@@ -65,6 +66,13 @@ public final class FileHardStateStorage implements HardStateStorage {
         return open(file, Syncer.DISK);
     }
 
+    /** Like {@link #open(Path)}, with an action that prepares the directory for each save of term and vote. */
+    public static FileHardStateStorage openPrepared(Path file, Runnable beforeSave) {
+        FileHardStateStorage storage = open(file);
+        storage.beforeSave = beforeSave;
+        return storage;
+    }
+
     static FileHardStateStorage open(Path file, Syncer syncer) {
         FileHardStateStorage storage = new FileHardStateStorage(file, syncer);
         storage.load();
@@ -85,6 +93,7 @@ public final class FileHardStateStorage implements HardStateStorage {
     @Override
     public void save(HardState state) {
         checkNotFailed();
+        beforeSave.run();
         try {
             DurableFiles.replace(file, HardStateFormat.encode(state), syncer);
         } catch (IOException e) {

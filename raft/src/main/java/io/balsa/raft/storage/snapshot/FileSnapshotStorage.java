@@ -46,6 +46,8 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
     private long discardedIndex;
     private Incoming incoming;
     private boolean receives;
+    /** The latest snapshot, if it was dropped because its file is gone, until the next one is published. */
+    private Optional<Path> dropped = Optional.empty();
 
     private volatile Optional<String> lastFailure = Optional.empty();
 
@@ -228,6 +230,17 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
             throw DurableFiles.writeFailure("publish", published, e);
         }
         snapshots.put(SnapshotOrder.of(description.metadata()), new Stored(description, published));
+        dropped = Optional.empty();
+    }
+
+    /** The file of the latest snapshot, if it was deleted or moved. Reads the disk. */
+    public Optional<Path> findLost() {
+        // In this order, a snapshot that a newer one replaces meanwhile does not count.
+        return latestFile().filter(file -> Files.notExists(file) && latestFile().equals(Optional.of(file)));
+    }
+
+    private synchronized Optional<Path> latestFile() {
+        return dropped.or(() -> Optional.ofNullable(snapshots.lastEntry()).map(latest -> latest.getValue().file));
     }
 
     /** Whether a snapshot that this server has made would be the latest. */
@@ -264,6 +277,12 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
                 return Optional.empty();
             }
             Stored stored = found.get();
+            if (latest().equals(Optional.of(description)) && Files.notExists(stored.file)) {
+                // Without it, the caller takes a new snapshot, even if the state has not changed.
+                snapshots.pollLastEntry();
+                dropped = Optional.of(stored.file);
+                return Optional.empty();
+            }
             Source source = new FileSnapshotSource(description, stored.file, encryption, () -> closed(stored));
             stored.open++;
             return Optional.of(source);

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * incoming.description} describes that snapshot.
  */
 public final class SnapshotFiles {
-    static final String SUFFIX = ".snapshot";
+    public static final String SUFFIX = ".snapshot";
     static final String WRITING_SUFFIX = ".writing";
     static final String DAMAGED_INFIX = ".damaged-";
     static final String INCOMING_PART = "incoming.part";

@@ -1,0 +1,116 @@
+package io.balsa.raft.storage.directory;
+
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.storage.files.DurableFiles;
+import io.balsa.raft.storage.log.NeededLogFiles;
+import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
+import io.balsa.raft.storage.store.StoreDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the data directory of a running node still has the files without which a restart fails. It reads none of
+ * their content. Thread-safe.
+ */
+final class RestartFiles {
+    private static final Log LOG = Log.of(RestartFiles.class);
+
+    private final Path directory;
+    private final StoreDirectory store;
+    private volatile Optional<LogStorage> log = Optional.empty();
+    /** Empty if the entries are in a shared log, which its own directory checks. */
+    private volatile Optional<NeededLogFiles> logFiles = Optional.empty();
+
+    private volatile Optional<FileSnapshotStorage> snapshots = Optional.empty();
+    /** A store that has never had a file keeps its data elsewhere. */
+    private volatile boolean storeHadFiles;
+    /** Guarded by this. */
+    private boolean isClosed;
+
+    RestartFiles(Path directory) {
+        this.directory = directory;
+        this.store = GroupLayout.storeOf(directory);
+    }
+
+    void watchLog(LogStorage opened, Optional<NeededLogFiles> files) {
+        logFiles = files;
+        log = Optional.of(opened);
+    }
+
+    void watchSnapshots(FileSnapshotStorage opened) {
+        snapshots = Optional.of(opened);
+        noteStore();
+    }
+
+    /** Called after each snapshot, since a restart may depend on the store from then on. */
+    void noteStore() {
+        if (!storeHadFiles && store.hasFiles()) {
+            storeHadFiles = true;
+        }
+    }
+
+    /** See {@link DataDirectory#checkFiles}. */
+    Optional<Path> check() {
+        recreateDirectories();
+        return logFiles.flatMap(NeededLogFiles::findLost)
+                .or(() -> Stream.of(
+                                DirectoryIdentity.fileIn(directory),
+                                directory.resolve(DataDirectory.HARD_STATE),
+                                directory.resolve(DataDirectory.LOG))
+                        .filter(Files::notExists)
+                        .findFirst())
+                .or(this::findLostState);
+    }
+
+    private boolean isHostInPlace() {
+        return log.isPresent() && Files.exists(directory.toAbsolutePath().getParent());
+    }
+
+    /** A log that was never compacted rebuilds the state by itself. */
+    private Optional<Path> findLostState() {
+        if (log.filter(opened -> opened.firstIndex() > 1).isEmpty()) {
+            return Optional.empty();
+        }
+        return snapshots
+                .flatMap(FileSnapshotStorage::findLost)
+                .or(() -> storeHadFiles && store.hasNoFiles() ? Optional.of(store.store()) : Optional.empty());
+    }
+
+    /** A node whose directory was only moved gets none. It must halt at its next vote, which that one would lack. */
+    void recreateDirectories() {
+        if (!Files.exists(directory) && !logFiles.map(NeededLogFiles::isDeleted).orElseGet(this::isHostInPlace)) {
+            return;
+        }
+        recreate(directory);
+        if (snapshots.isPresent()) {
+            recreate(directory.resolve(DataDirectory.SNAPSHOTS));
+        }
+        if (storeHadFiles) {
+            recreate(store.store().getParent());
+        }
+    }
+
+    private void recreate(Path needed) {
+        if (!Files.notExists(needed)) {
+            return;
+        }
+        synchronized (this) {
+            try {
+                if (!isClosed) {
+                    DurableFiles.createDirectories(needed);
+                }
+            } catch (IOException e) {
+                LOG.debug("can't create {} again; the next write to it reports that", needed, e);
+            }
+        }
+    }
+
+    /** No directory is created after this, so the caller may delete them. */
+    synchronized void close() {
+        isClosed = true;
+    }
+}

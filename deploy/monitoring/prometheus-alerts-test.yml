@@ -101,6 +101,7 @@ tests:
       - {series: 'balsa_process_pause_seconds_sum{cluster="c",node="n1"}', values: '0+3x80'}
       - {series: 'balsa_log_dropped_lines_total{cluster="c",node="n1"}', values: '0+1x80'}
       - {series: 'balsa_health{cluster="c",node="n1",part="log"}', values: '2x80'}
+      - {series: 'balsa_health{cluster="c",node="n1",part="files"}', values: '1x80'}
       - {series: 'balsa_health{cluster="c",node="n1",part="apply"}', values: '1x80'}
       - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '90000x80'}
       - {series: 'balsa_tls_certificate_ends_soon{cluster="c",node="n1"}', values: '1x80'}
@@ -149,6 +150,7 @@ tests:
           - {labels: '{alertname="BalsaMemberLags"}', value: 1}
           - {labels: '{alertname="BalsaDropsLogLines"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSick"}', value: 1}
+          - {labels: '{alertname="BalsaMemberCannotRestart"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaNetworkIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaLeaderChangesOften"}', value: 1}

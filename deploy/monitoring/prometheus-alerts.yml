@@ -45,6 +45,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} is halted, hung, behind or corrupt ({{ $labels.part }})"
           description: "It can't stand in for another node. balsa health and its log say what to do."
+      - alert: BalsaMemberCannotRestart
+        expr: max without (group) (balsa_health{part=~"files|replica"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} has lost a file that its restart needs"
+          description: "Stop no node before you have saved a backup. balsa health names the file and the remedy."
       - alert: BalsaLearnerIsSilent
         expr: balsa_raft_follower_silence_seconds > 10 and balsa_raft_follower_learner == 1
         for: 30s
@@ -68,7 +74,7 @@ groups:
           description: "balsa health names the setting. Start the missing nodes, or change it."
       # The other parts have rules of their own. What the groups of a host share raises one alert for all of them.
       - alert: BalsaMemberIsSlow
-        expr: balsa_health{part!~"leader|contact|network|state|certificate|requests|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
+        expr: balsa_health{part!~"leader|contact|network|state|certificate|requests|files|replica|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -217,6 +217,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         heartbeats.start(host.slot("heartbeats"));
         port.monitor().watch("heartbeats", heartbeats);
         port.monitor().watch("bounds", host::failure);
+        data.directory().ifPresent(directory -> port.monitor().lostFiles().watchHost(directory::checkFiles));
         parts.keep("monitor", port.monitor().start(transports.memberMessages(), TaskRunner.ownThreads()::watch));
         data.directory()
                 .ifPresent(directory -> parts.keep(
@@ -433,7 +434,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         return Optional.ofNullable(failures.get(group)).map(Throwable::toString);
     }
 
-    /** The failure of the shared log, and the replicas that have failed to start, halted or diverged. */
+    /** The failure of the shared log, lost files, and the replicas that have failed to start, halted or diverged. */
     List<String> failedReplicas() {
         Map<String, String> failed = new TreeMap<>();
         groups.forEach((group, member) -> member.started()
@@ -445,7 +446,11 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 .filter(CompletableFuture::isCompletedExceptionally)
                 .map(halted -> halted.handle((never, why) -> why).join())
                 .ifPresent(why -> failed.put(group, description.nameOf(group) + " has halted: " + why.getMessage())));
-        return Stream.concat(logFailure().map(this::whyHalted).stream(), failed.values().stream())
+        return Stream.of(
+                        logFailure().map(this::whyHalted).stream(),
+                        failed.values().stream(),
+                        port.monitor().lostFiles().problems().stream())
+                .flatMap(problems -> problems)
                 .toList();
     }
 
@@ -569,14 +574,21 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         String wireName = entry.incarnation().wireName(group);
         Optional<Path> path = directoryOf(group);
         GroupAssembly<M> assembly = new GroupAssembly<>(description, id, path, port, group, replica, own);
-        NodeData.Storage storage =
-                files.isPresent() ? openStorage(own, group, id, options.electionTimeout()) : new NodeMemory().storage();
+        Optional<HostHeartbeats.Replica> sleeper = Optional.of(heartbeats.replica(wireName));
+        NodeData.Storage storage = files.isPresent()
+                ? openStorage(
+                        own,
+                        group,
+                        id,
+                        options.electionTimeout(),
+                        directory -> own.keep(
+                                "check of the files", watchFiles(group, entry, directory, sleeper.orElseThrow())))
+                : new NodeMemory().storage();
         StateKind kind = replica.kindIn(path);
         path.ifPresent(directory -> kind.check(directory, storage.log(), storage.snapshots()));
         if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
             checkNotAlone(group);
         }
-        Optional<HostHeartbeats.Replica> sleeper = Optional.of(heartbeats.replica(wireName));
         UnaryOperator<TaskRunner> hosting = tasks -> new Hosting(tasks, group, sleeper, hardStateThreads);
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(wireName, id, builder -> assembly.describe(
@@ -616,6 +628,18 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         assembly.onMembersApplied(driver.catalog::membersApplied);
         driver.catalog.membersApplied();
         return started;
+    }
+
+    private AutoCloseable watchFiles(
+            String group, CatalogEntry entry, DataDirectory directory, HostHeartbeats.Replica sleeper) {
+        // Without its entry, a replica would restart as that of a group from the member list.
+        Optional<Path> entryFile = files.orElseThrow().entryFileOf(group).filter(any -> !entry.usesMemberList());
+        return port.monitor()
+                .lostFiles()
+                .watchReplica(
+                        group,
+                        () -> directory.checkFiles().or(() -> entryFile.filter(Files::notExists)),
+                        sleeper::disturb);
     }
 
     /** A list of one host needs no consent, so only the catalog keeps it from bootstrapping a second group of this name. */
@@ -658,8 +682,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             return Configuration.EMPTY;
         }
         try (OpenParts own = new OpenParts(description.nameOf(group))) {
-            NodeData.Storage storage =
-                    openStorage(own, group, driver.catalog.replicaId(group).orElseThrow(), Duration.ZERO);
+            NodeData.Storage storage = openStorage(
+                    own, group, driver.catalog.replicaId(group).orElseThrow(), Duration.ZERO, directory -> {});
             List<LogEntry> changes = storage.log().configurations();
             return changes.isEmpty()
                     ? storage.snapshots()
@@ -686,7 +710,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     }
 
     /** Opens the storage of a group. If a later part can't be opened, the earlier ones are closed. */
-    private NodeData.Storage openStorage(OpenParts own, String group, NodeId id, Duration electionTimeout) {
+    private NodeData.Storage openStorage(
+            OpenParts own, String group, NodeId id, Duration electionTimeout, Consumer<DataDirectory> onOpened) {
         Path path = directoryOf(group).orElseThrow();
         SharedGroupLogs logs = files.orElseThrow().logs();
         if (!Files.exists(path) && logs.has(group)) {
@@ -698,6 +723,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             DataDirectory directory = own.keep(
                             "data directory", DataDirectory.openOfGroup(path, settings.clusterId, id, electionTimeout))
                     .useKeys(settings.encryption);
+            onOpened.accept(directory);
             return new NodeData.Storage(
                     own.keep("log", directory.openLog(logs, group)),
                     own.keep("hard state", directory.openHardState()),

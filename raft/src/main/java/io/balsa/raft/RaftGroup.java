@@ -552,7 +552,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          *
          * @param database the directory that the {@link #diskState} opens; it is not modified
          * @throws IllegalArgumentException if that has no files, or a setting is wrong
-         * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is not empty, or the copy fails
+         * @throws io.balsa.raft.adapter.DataDirectoryException if the directory has Balsa's data, or the copy fails
          */
         public void importStore(Path database) {
             String address = settings.checkedMembers().get(id).toString();
@@ -571,7 +571,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          * @param loaded must not change during this call. It may be the object that {@link #stateMachine} got, whose
          *     {@link StateMachine#restore} must then replace the loaded data
          * @throws IllegalArgumentException if a setting is wrong
-         * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is not empty, or the state can't
+         * @throws io.balsa.raft.adapter.DataDirectoryException if the directory has Balsa's data, or the state can't
          *     be written. A failed write leaves the directory empty
          */
         public void importState(M loaded) {
@@ -708,6 +708,7 @@ public final class RaftGroup<M> implements AutoCloseable {
                             builder.transport(transport.apply(connections)), options, UnaryOperator.identity()));
             RaftGroup<M> group =
                     assembly.begin(node, options, peers, Optional.empty(), service -> service, parts::close);
+            port.monitor().lostFiles().watchHost(parts::checkFiles);
             parts.keep("monitor", port.monitor().start(connections.memberMessages(), parts.runner()::watch));
             return group;
         }

@@ -27,6 +27,7 @@ import io.balsa.raft.storage.metadata.Introduction;
 import io.balsa.raft.storage.metadata.KnownMembersFile;
 import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.raft.threads.LoopTaskRunner;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,6 +155,11 @@ public final class NodeParts implements AutoCloseable {
      */
     public NodeIdentity identity(String clientAddress) {
         return data.identity(clientAddress);
+    }
+
+    /** See {@link DataDirectory#checkFiles}. */
+    public Optional<Path> checkFiles() {
+        return data.directory().flatMap(DataDirectory::checkFiles);
     }
 
     /** The thread of the node's connections, which also runs Raft. */

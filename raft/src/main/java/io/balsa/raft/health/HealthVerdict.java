@@ -127,18 +127,23 @@ public final class HealthVerdict {
                     .or(() -> otherProblem.apply(voter))
                     .ifPresent(problem -> failed.put(voter, problem));
         }
+        Optional<NodeId> leader = best.leader().map(LeaderHint::id);
+        int whileRunning = failureTolerance(members, leader, failed.keySet(), findings);
+        for (NodeId voter : members.allVoters()) {
+            first(findings, voter, LostFiles::preventsRestart).ifPresent(problem -> failed.putIfAbsent(voter, problem));
+        }
+        // Voters that can't restart still serve, so they never make the cluster count as stopped.
+        int survives =
+                Math.min(whileRunning, Math.max(0, failureTolerance(members, leader, failed.keySet(), findings)));
         List<String> problems = new ArrayList<>(failed.values());
         Stream.concat(fullPorts.stream(), PolicyRules.rejections(members, findings).stream())
                 .forEach(finding -> problems.add(finding.detail()));
-        Optional<NodeId> leader = best.leader().map(LeaderHint::id);
-        int working = members.allVoters().size() - failed.size();
+
         return new ClusterHealth(
                 leader,
                 members.allVoters().size(),
-                working,
-                Math.min(
-                        failureTolerance(members, failed.keySet()),
-                        PolicyRules.failureTolerance(members, leader, working, findings)),
+                members.allVoters().size() - failed.size(),
+                survives,
                 problems,
                 findings.stream()
                         .map(Health.Finding::detail)
@@ -175,6 +180,13 @@ public final class HealthVerdict {
     /** Like the other method, for one set of voters. */
     public static int failureTolerance(int voters, int working) {
         return working - (voters / 2 + 1);
+    }
+
+    private static int failureTolerance(
+            Configuration members, Optional<NodeId> leader, Set<NodeId> failed, List<Health.Finding> findings) {
+        int working = members.allVoters().size() - failed.size();
+        return Math.min(
+                failureTolerance(members, failed), PolicyRules.failureTolerance(members, leader, working, findings));
     }
 
     private static int toleranceOf(List<NodeId> voters, Collection<NodeId> failed) {

@@ -68,6 +68,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     private final Supplier<HostUsage> meters;
     private final Executor executor;
     private final CheckedServices services;
+    private final LostFiles lostFiles;
     private final PeerWarnings peers = new PeerWarnings();
     private final Set<Member> announced = ConcurrentHashMap.newKeySet();
     private final Map<Member, FindingLog> zoneLogs = new ConcurrentHashMap<>();
@@ -83,6 +84,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     private final FindingLog certificateLog = new FindingLog("");
     private final FindingLog serviceLog = new FindingLog("");
     private final FindingLog policyLog = new FindingLog("");
+    private final FindingLog filesLog = new FindingLog("");
     private final Map<Member, FindingLog> followed = new HashMap<>();
     private CompletableFuture<Void> sample = CompletableFuture.completedFuture(null);
     private long roundNanos;
@@ -107,6 +109,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         this.meters = meters;
         this.executor = executor;
         this.services = new CheckedServices(self, executor);
+        this.lostFiles = new LostFiles(self);
     }
 
     /** Takes the first sample on this thread. The watchdog is a {@code TaskRunner.watch}. */
@@ -131,6 +134,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         refresh();
         usageLog.update(self, usage(), ROUND_NANOS);
         certificateLog.log(certificate, ROUND_NANOS);
+        filesLog.log(lostFiles.readings(), ROUND_NANOS);
         serviceLog.log(services.readings(), ROUND_NANOS);
         policyLog.log(PolicyRules.readings(self, policyFindings()), ROUND_NANOS);
         peers.round(messages, ownFindings());
@@ -139,6 +143,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     }
 
     private void sampleFiles() {
+        lostFiles.sample();
         // Files.getFileStore would read the whole list of mounted file systems.
         disk = directory.map(file -> new HostUsage.Disk(file.getUsableSpace(), file.getTotalSpace()));
         certificate = expiringIssuer
@@ -156,6 +161,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     /** Updates the findings now, and not only with the next round. Does no I/O. */
     public synchronized void refresh() {
         List<Reading> readings = CapacityRules.of(self, usage(), false);
+        readings.addAll(lostFiles.readings());
         readings.addAll(certificate);
         readings.addAll(services.readings());
         findings = Reading.findings(readings);
@@ -237,6 +243,10 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     /** Lets the certificate's warning name the CA that causes it. The supplier may read files. */
     public void watchIssuers(Supplier<Optional<String>> expiring) {
         expiringIssuer = expiring;
+    }
+
+    public LostFiles lostFiles() {
+        return lostFiles;
     }
 
     public NodeServices services() {

@@ -32,7 +32,9 @@ public enum Part {
     SERVICE,
     REQUESTS,
     COPIES,
-    HEAP;
+    HEAP,
+    FILES,
+    REPLICA;
 
     private final String activity;
 
@@ -57,7 +59,7 @@ public enum Part {
 
     /** Whether a finding is one of {@link HostMonitor}, which all groups of the host share. */
     public static boolean isAboutHost(Health.Finding finding) {
-        return Stream.of(DISK, STATE, MEMORY, MAPS, CONNECTIONS, CERTIFICATE, SERVICE)
+        return Stream.of(DISK, STATE, MEMORY, MAPS, CONNECTIONS, CERTIFICATE, SERVICE, FILES)
                 .anyMatch(part -> part.isNamedBy(finding));
     }
 

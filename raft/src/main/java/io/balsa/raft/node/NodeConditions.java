@@ -15,11 +15,14 @@ import java.util.Optional;
 /** What verifications and checkpoints have found out about a node's data, whether its background tasks work, and its pending membership changes. Thread-safe. */
 final class NodeConditions implements Vitals.Conditions {
     private final NodeDescription node;
+    private final String group;
     private final Optional<SnapshotWriter> writer;
     private final Optional<SnapshotTransfer> transfer;
 
-    NodeConditions(NodeDescription node, Optional<SnapshotWriter> writer, Optional<SnapshotTransfer> transfer) {
+    NodeConditions(
+            NodeDescription node, String group, Optional<SnapshotWriter> writer, Optional<SnapshotTransfer> transfer) {
         this.node = node;
+        this.group = group;
         this.writer = writer;
         this.transfer = transfer;
     }
@@ -41,6 +44,7 @@ final class NodeConditions implements Vitals.Conditions {
         checkpoints()
                 .flatMap(Checkpoints::checkpointProblem)
                 .ifPresent(problem -> found.add(Part.CHECKPOINT.finding(node.id, true, "has a problem: " + problem)));
+        node.monitor.flatMap(host -> host.lostFiles().ofReplica(group, node.id)).ifPresent(found::add);
         if (Log.blockedNanos() >= Vitals.toleranceNanos(node.options.electionTimeout())) {
             found.add(Part.OUTPUT.finding(
                     node.id,

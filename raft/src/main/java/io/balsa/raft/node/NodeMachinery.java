@@ -119,7 +119,10 @@ final class NodeMachinery {
         fence = watch.fence();
         applier.onNoOp(entry -> fence.noOpApplied(entry.term(), entry.index()));
         Vitals vitals = new Vitals(
-                node.id, options.electionTimeout(), activities, new NodeConditions(node, snapshotWriter, transfer));
+                node.id,
+                options.electionTimeout(),
+                activities,
+                new NodeConditions(node, groupName(), snapshotWriter, transfer));
         if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
             tasks.add(
                     slot("checkpoint", TaskKind.BULK),

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, it has applied nearly all
  * committed entries, it reports no problem of its own, and its copy of the eventually consistent maps is complete. Immutable.
  *
+ * <p>A voter that can't restart, because its files were deleted, does not count as working, although it still serves.
+ *
  * @param leader empty without a leader
  * @param voters how many voters the cluster has
  * @param working how many of them work

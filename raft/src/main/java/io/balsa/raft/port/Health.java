@@ -24,8 +24,9 @@ public record Health(Duration logLag, Duration stateLag, List<Finding> findings)
      *
      * @param part {@code log}, {@code apply}, {@code read}, {@code snapshot}, {@code checkpoint}, {@code restore}, {@code validator}, {@code listener},
      *     {@code output}, {@code digest}, {@code membership}, {@code halt}, {@code leader}, {@code contact}, {@code network}, {@code zone}, {@code disk}, {@code state},
-     *     {@code memory}, {@code maps}, {@code connections}, {@code certificate}, {@code service}, {@code requests}, {@code copies} or
-     *     {@code needs-N-voters}; later versions may add others
+     *     {@code memory}, {@code maps}, {@code connections}, {@code certificate}, {@code service},
+     *     {@code requests}, {@code copies},
+     *     {@code needs-N-voters}, {@code files} or {@code replica}; later versions may add others
      * @param isProblem whether the member has found that it can't stand in for another one; otherwise this is a warning
      * @param detail names the member, the cause and the way out, for people
      */

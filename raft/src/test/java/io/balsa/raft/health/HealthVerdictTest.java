@@ -62,6 +62,20 @@ class HealthVerdictTest {
     }
 
     @Test
+    void votersThatCannotRestartAreNotCountedOnButStopNoCluster() {
+        findings.add(Part.REPLICA.finding(N1, false, "can't restart"));
+        assertThat(health().survives()).isEqualTo(1);
+        assertThat(health().problems()).containsExactly("node n1 can't restart");
+
+        ALL.forEach(voter -> findings.add(Part.FILES.finding(voter, false, "can't restart")));
+        assertThat(health().isHealthy()).isFalse();
+        assertThat(health().survives()).isZero();
+
+        ALL.subList(2, 5).forEach(voter -> silentMillis.put(voter, 9_000L));
+        assertThat(health().survives()).isNegative();
+    }
+
+    @Test
     void eachKindOfFailureCounts() {
         failures.put(ALL.get(1), "host:7201: connection refused");
         assertThat(health().problems())

@@ -172,6 +172,7 @@ final class NodeAssembly {
                 Verifier.start(node, verified, messages, NodeSessions.GROUP, new CoordinationMarkers(node)));
         service.node = Optional.of(verifier.before(node));
         server.tellLastIndex(() -> node.status().lastIndex());
+        monitor.lostFiles().watchHost(parts::checkFiles);
         parts.keep("monitor", monitor.start(messages, parts.runner()::watch));
         LOG.info("node {} of cluster {} takes clients at {}", id, settings.clusterId, clientAddress);
         NodeSessions sessions = new NodeSessions(

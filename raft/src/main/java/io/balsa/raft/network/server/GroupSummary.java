@@ -3,6 +3,7 @@ package io.balsa.raft.network.server;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.LostFiles;
 import io.balsa.raft.health.MemberRules;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Reading;
@@ -102,6 +103,12 @@ public record GroupSummary(
         }
         NodeStatus status = answered.status();
         status.leader().ifPresent(leader -> group.setLeader(leader.id().toString()));
+        if (findings.stream()
+                .anyMatch(finding ->
+                        LostFiles.preventsRestart(finding) && finding.member().equals(status.id()))) {
+            // The warning has the file and the remedy, which may be the same for thousands of groups.
+            group.setProblem("node " + status.id() + " can't restart");
+        }
         findings.stream()
                 .filter(finding -> finding.isProblem() && finding.member().equals(status.id()))
                 .findFirst()

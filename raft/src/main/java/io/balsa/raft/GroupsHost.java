@@ -115,6 +115,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     /** Empty if everything is kept in memory. */
     private final Optional<GroupFiles> files;
 
+    private final Optional<DataDirectory> logDirectory;
+
     private final Map<String, Member> groups = new ConcurrentHashMap<>();
 
     /** Why {@link #startAutomatically} has failed. */
@@ -179,6 +181,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         // here.
         transports.listen();
         data.directory().ifPresent(directory -> transports.marked(directory.markStart()));
+        logDirectory = data.directory();
         files = data.directory()
                 .map(directory -> new GroupFiles(
                         settings.dataDirectory().orElseThrow(),
@@ -632,6 +635,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
 
     private AutoCloseable watchFiles(
             String group, CatalogEntry entry, DataDirectory directory, HostHeartbeats.Replica sleeper) {
+        directory.setLogOwner(logDirectory.orElseThrow());
         // Without its entry, a replica would restart as that of a group from the member list.
         Optional<Path> entryFile = files.orElseThrow().entryFileOf(group).filter(any -> !entry.usesMemberList());
         return port.monitor()

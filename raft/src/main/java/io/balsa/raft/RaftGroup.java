@@ -572,7 +572,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          *     {@link StateMachine#restore} must then replace the loaded data
          * @throws IllegalArgumentException if a setting is wrong
          * @throws io.balsa.raft.adapter.DataDirectoryException if the directory has Balsa's data, or the state can't
-         *     be written. A failed write leaves the directory empty
+         *     be written. A failed write leaves none of its files
          */
         public void importState(M loaded) {
             Objects.requireNonNull(loaded, "loaded");

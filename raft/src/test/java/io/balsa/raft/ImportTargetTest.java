@@ -78,6 +78,10 @@ class ImportTargetTest extends GroupFixture {
         written.addAll(SnapshotFiles.list(data.resolve("member"), "*"));
         written.addAll(SnapshotFiles.list(data.resolve("host"), "*"));
 
+        for (String inner : List.of("member/log", "member/state", "host/catalog")) {
+            assertThatThrownBy(() -> member(data.resolve(inner)).importState(loaded()))
+                    .hasMessageContaining("is not empty");
+        }
         for (Path file : written) {
             Path target = Files.createTempDirectory(data, "target");
             DurableFiles.copy(file, target.resolve(file.getFileName()));

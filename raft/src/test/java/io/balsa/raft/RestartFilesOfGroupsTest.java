@@ -103,9 +103,11 @@ class RestartFilesOfGroupsTest extends GroupFixture {
         }
         for (Map.Entry<Path, RaftGroup<?>> lost : members.entrySet()) {
             RaftGroup<?> member = lost.getValue();
-            // A member may write a small file again, as it does with node.properties once a minute.
+            // A member writes its identity again once a minute, and its vote at each election.
+            boolean mayReturn =
+                    lost.getKey().endsWith("node.properties") || lost.getKey().endsWith("hard-state");
             Awaitility.await(lost.getKey().toString())
-                    .until(() -> Files.isRegularFile(lost.getKey())
+                    .until(() -> (mayReturn && Files.exists(lost.getKey()))
                             || member.clusterHealth().problems().toString().contains("node n1 can't restart"));
             get(member.propose(Words.command("salt=3")));
             assertHasData(member);

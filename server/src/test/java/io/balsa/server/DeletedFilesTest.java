@@ -108,12 +108,14 @@ class DeletedFilesTest {
     /** Deletes like {@code rm -r directory/glob}, and waits for the findings. */
     private void delete(List<String> ids, String directory, String glob) throws IOException {
         for (String id : ids) {
+            Path deleted = Files.createTempDirectory(temporary, "deleted");
             for (Path file : SnapshotFiles.list(temporary.resolve(id).resolve(directory), glob)) {
                 // A temporary file may vanish, and a directory may get new files unless it is moved first.
                 if (!file.toString().endsWith(".tmp")) {
-                    StoreDirectory.delete(Files.move(file, temporary.resolve("deleted")));
+                    Files.move(file, deleted.resolve(file.getFileName()));
                 }
             }
+            StoreDirectory.delete(deleted);
         }
         for (String id : ids) {
             await().untilAsserted(
@@ -228,6 +230,7 @@ class DeletedFilesTest {
         delete(IDS, directory, "*");
         set("teas", "black=2");
         assertThat(balsa("health --survives=1").exitCode()).isNotZero();
+        balsa("health --survives=0 --wait=1m").succeeded();
         assertThat(hosts.get("n2").hosts().problems()).anyMatch(problem -> problem.contains("node n2 can't restart"));
         hosts.get("n1")
                 .backup(Files.createDirectory(temporary.resolve("backups")))
@@ -244,7 +247,7 @@ class DeletedFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', group-teas", "catalog, teas.group"})
+    @CsvSource({"group-teas, *", "catalog, teas.group"})
     void oneReplicaIsRebuiltWhileTheOtherGroupsStayHealthy(String directory, String file) throws IOException {
         openHostsWithTwoGroups();
         delete(List.of("n2"), directory, file);

@@ -411,6 +411,16 @@ class RestoreRulesTest {
     }
 
     @Test
+    void aReplicaSharesItsDirectoryWithNoFileOfTheUser() throws Exception {
+        Path notes =
+                Files.createFile(Files.createDirectories(path("n1/group-teas")).resolve("notes"));
+
+        assertThat(make("shop", "n1", "data import --group teas --from", "db").err())
+                .contains("move 'notes' away");
+        assertThat(notes).exists();
+    }
+
+    @Test
     void theDirectoryOfARunningMemberIsNotRead() throws Exception {
         imported("n1");
 

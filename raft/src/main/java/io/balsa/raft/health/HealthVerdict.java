@@ -132,9 +132,8 @@ public final class HealthVerdict {
         for (NodeId voter : members.allVoters()) {
             first(findings, voter, LostFiles::preventsRestart).ifPresent(problem -> failed.putIfAbsent(voter, problem));
         }
-        // Voters that can't restart still serve, so they never make the cluster count as stopped.
-        int survives =
-                Math.min(whileRunning, Math.max(0, failureTolerance(members, leader, failed.keySet(), findings)));
+
+        int survives = countingRestarts(whileRunning, failureTolerance(members, leader, failed.keySet(), findings));
         List<String> problems = new ArrayList<>(failed.values());
         Stream.concat(fullPorts.stream(), PolicyRules.rejections(members, findings).stream())
                 .forEach(finding -> problems.add(finding.detail()));
@@ -187,6 +186,11 @@ public final class HealthVerdict {
         int working = members.allVoters().size() - failed.size();
         return Math.min(
                 failureTolerance(members, failed), PolicyRules.failureTolerance(members, leader, working, findings));
+    }
+
+    /** The tolerance without the voters that can't restart. They still serve, so they never make it negative. */
+    public static int countingRestarts(int withThem, int withoutThem) {
+        return Math.min(withThem, Math.max(0, withoutThem));
     }
 
     private static int toleranceOf(List<NodeId> voters, Collection<NodeId> failed) {

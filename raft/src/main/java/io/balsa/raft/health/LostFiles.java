@@ -117,7 +117,7 @@ public final class LostFiles {
 
     private static String describe(Path file, String remedy) {
         return "can't restart, since " + file + " was deleted, moved or replaced. It still serves, so save a backup"
-                + " before you stop it. Then " + remedy + ", one member at a time. If the other voters are no"
-                + " majority, restore the backup instead: " + MANUAL;
+                + " before you stop it. Then " + remedy + ", one member at a time. Only if the cluster would"
+                + " have no quorum meanwhile, stop its clients, save another backup, and restore that: " + MANUAL;
     }
 }

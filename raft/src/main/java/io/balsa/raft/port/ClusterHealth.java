@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * committed entries, it reports no problem of its own, and its copy of the eventually consistent maps is complete. Immutable.
  *
  * <p>A voter that can't restart, because its files were deleted, does not count as working, although it still serves.
+ * It lowers {@code survives}, but not below 0.
  *
  * @param leader empty without a leader
  * @param voters how many voters the cluster has

@@ -109,8 +109,10 @@ final class GroupTable {
                     .filter(host -> !group.missing().contains(host))
                     .toList();
             int working = 0;
+            int serving = 0;
             for (String host : up) {
                 GroupSummary replica = replicas.getOrDefault(host, Map.of()).get(group.name());
+                serving += replica != null && replica.serves() ? 1 : 0;
                 if (replica != null
                         && replica.problem().isEmpty()
                         && !replica.leader().isEmpty()) {
@@ -121,7 +123,9 @@ final class GroupTable {
                     problems.add("group '" + group.name() + "' on " + host + " knows no leader");
                 }
             }
-            tolerances.add(HealthVerdict.failureTolerance(group.voters().size(), working));
+            tolerances.add(HealthVerdict.countingRestarts(
+                    HealthVerdict.failureTolerance(group.voters().size(), serving),
+                    HealthVerdict.failureTolerance(group.voters().size(), working)));
             if (replicas.keySet().containsAll(up)) {
                 groups.putIfAbsent(
                         group.name(),

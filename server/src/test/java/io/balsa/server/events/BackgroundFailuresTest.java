@@ -57,8 +57,11 @@ class BackgroundFailuresTest {
 
     private void replaceByFile(NodeTrio trio, String name) throws IOException {
         Path folder = directory.resolve(trio.kind + "-data1").resolve(name);
-        PlatformFiles.rename(folder, directory.resolve(trio.kind + "-moved"));
-        Files.createFile(folder);
+        // The node creates a missing folder again.
+        while (!folder.toFile().createNewFile()) {
+            PlatformFiles.rename(
+                    folder, Files.createTempDirectory(directory, "moved").resolve("folder"));
+        }
     }
 
     private static void expect(NodeTrio trio, String failure, String cause) {

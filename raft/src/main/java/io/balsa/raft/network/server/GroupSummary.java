@@ -35,6 +35,12 @@ public record GroupSummary(
         List<String> warnings,
         List<String> hostWarnings) {
     private static final String PART = "balsa-groups";
+    private static final String NO_RESTART = " can't restart";
+
+    /** Whether the replica serves now, even if it could not after a restart. */
+    public boolean serves() {
+        return !leader.isEmpty() && (problem.isEmpty() || problem.endsWith(NO_RESTART));
+    }
 
     /** The request for the list. */
     public static ClientRequest request(long timeoutMillis) {
@@ -107,7 +113,7 @@ public record GroupSummary(
                 .anyMatch(finding ->
                         LostFiles.preventsRestart(finding) && finding.member().equals(status.id()))) {
             // The warning has the file and the remedy, which may be the same for thousands of groups.
-            group.setProblem("node " + status.id() + " can't restart");
+            group.setProblem("node " + status.id() + NO_RESTART);
         }
         findings.stream()
                 .filter(finding -> finding.isProblem() && finding.member().equals(status.id()))

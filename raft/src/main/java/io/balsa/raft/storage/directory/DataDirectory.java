@@ -455,6 +455,11 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         return restartFiles.check();
     }
 
+    /** Tells the directory of a group which one holds its shared log, for {@link #checkFiles}. */
+    public void setLogOwner(DataDirectory owner) {
+        restartFiles.setLogOwner(owner.restartFiles);
+    }
+
     /**
      * Opens the file that remembers the data directories of the other nodes.
      *

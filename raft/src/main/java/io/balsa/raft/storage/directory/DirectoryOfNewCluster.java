@@ -63,6 +63,18 @@ public final class DirectoryOfNewCluster {
         }
     }
 
+    /** A host deletes the whole directory of a replica that leaves it. */
+    private static void requireNoForeignFiles(Path replica) {
+        requireEmpty(replica);
+        String[] names = replica.toFile().list((parent, name) -> !name.equals("lost+found"));
+        if (names != null && names.length > 0) {
+            throw new DataDirectoryException(
+                    Reason.NOT_WRITABLE,
+                    "data directory " + replica + " is not empty, and is deleted with its group; move '" + names[0]
+                            + "' away first");
+        }
+    }
+
     private static String explain(Path directory, Path found) {
         boolean isMember = StoppedNode.ownerOf(directory).isPresent()
                 && GroupLayout.groupOf(String.valueOf(directory.getFileName())).isEmpty();
@@ -119,6 +131,7 @@ public final class DirectoryOfNewCluster {
             SnapshotMetadata metadata,
             EncryptionKeys keys,
             SnapshotEncoder.State state) {
+        requireNoForeignFiles(directory);
         byte[] storeId = DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES);
         create(directory, clusterId, nodeId, metadata, keys, state, Map.of(nodeId, storeId), false);
     }

@@ -63,7 +63,7 @@ final class DirectoryRestore {
             throw new DataDirectoryException(
                     Reason.NOT_WRITABLE,
                     "data directory " + target + " cannot be made from " + backup + ": " + e
-                            + "; delete the incomplete copy before the next attempt",
+                            + "; delete the files of the incomplete copy before the next attempt",
                     e);
         }
     }

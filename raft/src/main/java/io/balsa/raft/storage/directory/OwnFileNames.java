@@ -19,6 +19,10 @@ final class OwnFileNames {
     private static final Pattern NAMES = Pattern.compile(
             "(" + String.join("|", OF_NODE, OF_HOST, OF_REPLICA) + ")(\\.tmp)?", Pattern.CASE_INSENSITIVE);
 
+    /** These show that the directory lies within a data directory. */
+    private static final Pattern INNER_NAMES =
+            Pattern.compile("mark|\\d+\\.(segment|cq4)|\\d+-\\d+\\.snapshot|.+\\.group|began-empty");
+
     private OwnFileNames() {}
 
     /** The entries of a directory that have one of Balsa's names; none if it does not exist. */
@@ -26,11 +30,14 @@ final class OwnFileNames {
         return entriesOf(directory).stream().filter(OwnFileNames::isOwn).toList();
     }
 
-    /** Like {@link #in}, and also the data directories in it, whatever their names. */
+    /** Like {@link #in}, and also nested data directories, and the files of a log or a catalog. */
     static List<Path> dataIn(Path directory) throws IOException {
         return entriesOf(directory).stream()
-                .filter(entry ->
-                        isOwn(entry) || Files.exists(DirectoryIdentity.fileIn(entry)) || StoppedHost.isHost(entry))
+                .filter(entry -> isOwn(entry)
+                        || INNER_NAMES.matcher(entry.getFileName().toString()).matches()
+                        || Files.exists(entry.resolve(DataDirectory.HARD_STATE))
+                        || Files.exists(DirectoryIdentity.fileIn(entry))
+                        || StoppedHost.isHost(entry))
                 .toList();
     }
 

@@ -5,7 +5,7 @@ import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.storage.files.DurableFiles;
 import io.balsa.raft.storage.log.NeededLogFiles;
 import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.storage.store.StoreLoss;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,25 +20,30 @@ final class RestartFiles {
     private static final Log LOG = Log.of(RestartFiles.class);
 
     private final Path directory;
-    private final StoreDirectory store;
+    private final StoreLoss store;
     private volatile Optional<LogStorage> log = Optional.empty();
     /** Empty if the entries are in a shared log, which its own directory checks. */
     private volatile Optional<NeededLogFiles> logFiles = Optional.empty();
 
     private volatile Optional<FileSnapshotStorage> snapshots = Optional.empty();
-    /** A store that has never had a file keeps its data elsewhere. */
-    private volatile boolean storeHadFiles;
+    /** The directory whose log has this one's entries. */
+    private volatile RestartFiles logOwner = this;
+
     /** Guarded by this. */
     private boolean isClosed;
 
     RestartFiles(Path directory) {
         this.directory = directory;
-        this.store = GroupLayout.storeOf(directory);
+        this.store = new StoreLoss(GroupLayout.storeOf(directory));
     }
 
     void watchLog(LogStorage opened, Optional<NeededLogFiles> files) {
         logFiles = files;
         log = Optional.of(opened);
+    }
+
+    void setLogOwner(RestartFiles owner) {
+        logOwner = owner;
     }
 
     void watchSnapshots(FileSnapshotStorage opened) {
@@ -48,13 +53,12 @@ final class RestartFiles {
 
     /** Called after each snapshot, since a restart may depend on the store from then on. */
     void noteStore() {
-        if (!storeHadFiles && store.hasFiles()) {
-            storeHadFiles = true;
-        }
+        store.update();
     }
 
     /** See {@link DataDirectory#checkFiles}. */
     Optional<Path> check() {
+        store.update();
         recreateDirectories();
         return logFiles.flatMap(NeededLogFiles::findLost)
                 .or(() -> Stream.of(
@@ -66,31 +70,29 @@ final class RestartFiles {
                 .or(this::findLostState);
     }
 
-    private boolean isHostInPlace() {
-        return log.isPresent() && Files.exists(directory.toAbsolutePath().getParent());
-    }
-
     /** A log that was never compacted rebuilds the state by itself. */
     private Optional<Path> findLostState() {
         if (log.filter(opened -> opened.firstIndex() > 1).isEmpty()) {
             return Optional.empty();
         }
-        return snapshots
-                .flatMap(FileSnapshotStorage::findLost)
-                .or(() -> storeHadFiles && store.hasNoFiles() ? Optional.of(store.store()) : Optional.empty());
+        return snapshots.flatMap(FileSnapshotStorage::findLost).or(store::lost);
     }
 
-    /** A node whose directory was only moved gets none. It must halt at its next vote, which that one would lack. */
+    /**
+     * A missing data directory is created only if its log was deleted. Otherwise it may have been moved, and may come
+     * back without the votes since, so the node must halt at its next vote.
+     */
     void recreateDirectories() {
-        if (!Files.exists(directory) && !logFiles.map(NeededLogFiles::isDeleted).orElseGet(this::isHostInPlace)) {
+        if (!Files.exists(directory)
+                && logOwner.logFiles.filter(NeededLogFiles::isDeleted).isEmpty()) {
             return;
         }
         recreate(directory);
         if (snapshots.isPresent()) {
             recreate(directory.resolve(DataDirectory.SNAPSHOTS));
         }
-        if (storeHadFiles) {
-            recreate(store.store().getParent());
+        if (store.lost().isPresent()) {
+            recreate(GroupLayout.storeOf(directory).store().getParent());
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -18,6 +19,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * only a check of the directory reveals a loss. Thread-safe.
  */
 public final class NeededLogFiles implements AutoCloseable {
+    /** Each start adds a segment, so a crash loop must not use up the file descriptors. */
+    private static final int MAX_OPEN_RECOVERED = 64;
+
     private final Path directory;
     private final SegmentReader reader;
     private final NeededFile mark;
@@ -73,10 +77,10 @@ public final class NeededLogFiles implements AutoCloseable {
         }
     }
 
-    /** Adds a segment of an earlier run. */
-    void addRecovered(int segment) {
-        reader.keepOpen(segment);
-        segments.put(segment, new NeededFile(reader.file(segment), Optional.empty()));
+    /** Adds the segments of earlier runs. */
+    void addRecovered(NavigableSet<Integer> recovered) {
+        recovered.descendingSet().stream().limit(MAX_OPEN_RECOVERED).forEach(reader::keepOpen);
+        recovered.forEach(segment -> segments.put(segment, new NeededFile(reader.file(segment), Optional.empty())));
     }
 
     /** Adds a segment that has just begun. */

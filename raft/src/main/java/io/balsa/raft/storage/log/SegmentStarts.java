@@ -2,8 +2,8 @@ package io.balsa.raft.storage.log;
 
 import io.balsa.raft.storage.log.DurableMark.Base;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Knows the first record of each segment, and so the segments at which the log can begin. Used by one thread. */
@@ -51,8 +51,8 @@ final class SegmentStarts {
     }
 
     /** The segments that have records. */
-    Set<Integer> segments() {
-        return starts.keySet();
+    NavigableSet<Integer> segments() {
+        return starts.navigableKeySet();
     }
 
     /** Forgets the segments below a number. */

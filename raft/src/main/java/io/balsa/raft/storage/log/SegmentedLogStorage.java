@@ -67,7 +67,7 @@ public abstract class SegmentedLogStorage implements LogStorage, HasSegments {
         this.encoder = new LogRecordEncoder(mark.mark().salt());
         this.maxPayloadBytes = opened.options().maxPayloadBytes();
         this.needed = new NeededLogFiles(directory, reader);
-        starts.segments().forEach(needed::addRecovered);
+        needed.addRecovered(starts.segments());
         needed.addWritten(writer.segment());
     }
 

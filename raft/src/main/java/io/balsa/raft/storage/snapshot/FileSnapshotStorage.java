@@ -243,9 +243,12 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
         return dropped.or(() -> Optional.ofNullable(snapshots.lastEntry()).map(latest -> latest.getValue().file));
     }
 
-    /** Whether a snapshot that this server has made would be the latest. */
+    /** Whether a snapshot that this server has made would be the latest, or replace it because it is lost. */
     synchronized boolean isNewest(SnapshotMetadata metadata) {
-        return snapshots.isEmpty() || snapshots.lastKey().index() < metadata.index();
+        return snapshots.isEmpty()
+                || snapshots.lastKey().index() < metadata.index()
+                || (snapshots.lastKey().index() == metadata.index()
+                        && findLost().isPresent());
     }
 
     @Override

@@ -72,20 +72,9 @@ public final class StoreDirectory {
         return root.resolve("store");
     }
 
-    /** Whether the store's directory can be read, and has files. */
-    public boolean hasFiles() {
-        String[] names = store().toFile().list();
-        return names != null && names.length > 0;
-    }
-
-    /** Whether the store's directory is certainly missing or empty, and not because a checkpoint is being installed. */
-    public boolean hasNoFiles() {
-        return isMissingOrEmpty() && Files.notExists(root.resolve(REPLACED)) && isMissingOrEmpty();
-    }
-
-    private boolean isMissingOrEmpty() {
-        String[] names = store().toFile().list();
-        return names == null ? Files.notExists(store()) : names.length == 0;
+    /** Whether a checkpoint may be taking the store's place. */
+    boolean isInstalling() {
+        return !Files.notExists(root.resolve(REPLACED));
     }
 
     /** Finishes an interrupted install of the latest snapshot, and deletes what the last run no longer needs. */

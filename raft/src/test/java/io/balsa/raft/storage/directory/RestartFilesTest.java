@@ -162,6 +162,22 @@ class RestartFilesTest {
     }
 
     @Test
+    void theDirectoryOfAReplicaIsCreatedAgainOnlyIfItsLogWasDeleted() throws IOException {
+        open(LogStorageKind.SEGMENT);
+        Path path = temporary.resolve("group-a");
+        try (DataDirectory replica = DataDirectory.openOfGroup(path, "orders", N1)) {
+            replica.setLogOwner(directory);
+            Files.move(path, temporary.resolve("moved"));
+            assertThat(replica.checkFiles()).isPresent();
+            assertThat(path).doesNotExist();
+
+            StoreDirectory.delete(data);
+            assertThat(replica.checkFiles()).isPresent();
+            assertThat(path).isDirectory();
+        }
+    }
+
+    @Test
     void aClosedDirectoryIsNotCreatedAgain() throws IOException {
         open(LogStorageKind.SEGMENT);
         directory.close();
@@ -184,6 +200,8 @@ class RestartFilesTest {
         assertThat(directory.checkFiles()).contains(file);
 
         assertThat(snapshot()).as("one of the same state").isEqualTo(file);
+        Files.delete(file);
+        assertThat(snapshot()).as("also if no transfer has missed it").isEqualTo(file);
         assertThat(directory.checkFiles()).isEmpty();
     }
 
@@ -202,6 +220,10 @@ class RestartFilesTest {
 
         StoreDirectory.delete(replaced);
         assertThat(directory.checkFiles()).contains(store);
+        Files.createFile(Files.createDirectory(store).resolve("journal"));
+        assertThat(directory.checkFiles()).contains(store);
+        Files.createFile(store.resolve("table"));
+        assertThat(directory.checkFiles()).isEmpty();
     }
 
     @Tag("slow")

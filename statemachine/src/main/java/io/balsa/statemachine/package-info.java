@@ -4,6 +4,7 @@
  * io.balsa.statemachine.CoordinationStateMachine}, then {@code CommandExecutor} and {@code LockTable}; the limits are in {@link
  * io.balsa.statemachine.StateLimit}.
  *
- * <p><b>Internal.</b> Released types keep working, but new code should not use this package.
+ * <p><b>Internal.</b> Released types keep working, but new code should use only {@code CoordinationStateMachine}, to
+ * run it in a group.
  */
 package io.balsa.statemachine;

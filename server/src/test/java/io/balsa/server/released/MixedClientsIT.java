@@ -38,6 +38,41 @@ class MixedClientsIT {
                     "server/src/test/resources/released/66cdc909/programs/BulkLoad.java")
             .toAbsolutePath();
 
+    /** Fails unless a follower names the leader, the leader names itself, and both wait for another one on request. */
+    private static final String NEXT_LEADER =
+            """
+            import io.balsa.raft.adapter.*;
+            import io.balsa.raft.core.NodeId;
+            import io.balsa.raft.health.NextLeader;
+            import io.balsa.raft.network.client.*;
+            import io.balsa.raft.port.*;
+            import java.util.Optional;
+            public class AskForLeader {
+                public static void main(String[] args) {
+                    try (var leader = connect(args[0]); var follower = connect(args[1])) {
+                        var any = NextLeader.after(Optional.empty());
+                        var done = (ClientResponse.Done) leader.submit(any).join();
+                        NodeId outgoing = leaderIn(follower.submit(any).join());
+                        var atLeader = leader.submit(NextLeader.afterReceiver());
+                        var atFollower = follower.submit(NextLeader.after(Optional.of(outgoing)));
+                        NodeId next = NodeId.of(args[2]);
+                        leader.submit(new ClientRequest.TransferLeadership(Optional.of(next))).join();
+                        done = (ClientResponse.Done) atFollower.join();
+                        if (!leaderIn(atLeader.join()).equals(next)) {
+                            throw new AssertionError(atLeader.join());
+                        }
+                    }
+                }
+                static NodeId leaderIn(ClientResponse response) {
+                    return ((ClientResponse.NotLeader) response).leader().orElseThrow().id();
+                }
+                static NettyRaftService connect(String address) {
+                    return new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT
+                            .withRequestTimeoutMillis(60_000).withConnectTimeoutMillis(60_000));
+                }
+            }
+            """;
+
     @TempDir
     private Path directory;
 
@@ -125,13 +160,34 @@ class MixedClientsIT {
         aNewClientPipelinesWritesToOldServers(Release.LATEST);
     }
 
+    /** Other tests would miss a rejection of this request, since clients then retry by their timers. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void serversOfTheOtherVersionNameTheNextLeader(boolean areServersOld) throws Exception {
+        ReleasedServer released = ReleasedServer.of(Release.LATEST);
+        if (areServersOld) {
+            cluster.ids().forEach(id -> cluster.downgrade(id, released));
+        }
+        cluster.startAll();
+        String follower = follower();
+        awaitLeaderAt(follower);
+        String[] arguments = {cluster.address(cluster.awaitLeader()), cluster.address(follower), follower};
+        Path source = Files.writeString(directory.resolve("AskForLeader.java"), NEXT_LEADER);
+
+        if (areServersOld) {
+            ReleasedProgram.compile(source, directory).run(arguments);
+        } else {
+            released.runSource(directory, source, arguments).succeeded();
+        }
+    }
+
     @Test
     void aClientOfTheLatestReleaseUsesNewServers() {
         anOldClientFollowsTheHintOfANewFollower(Release.LATEST);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e"})
+    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930"})
     @Tag("full")
     void aNewClientPipelinesWritesToOldServers(String commit) throws Exception {
         ReleasedServer released = ReleasedServer.of(commit);
@@ -147,7 +203,7 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_FORWARDING, WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e"})
+    @ValueSource(strings = {WITHOUT_FORWARDING, WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930"})
     @Tag("full")
     void anOldClientFollowsTheHintOfANewFollower(String commit) {
         ReleasedServer released = ReleasedServer.of(commit);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *   <li>{@code programs}: written against it. {@code commands.sh} uses its command line.
  *   <li>{@code api.txt}: its public types and their members; see {@link ReleasedApiTest}.
  *   <li>{@code data.txt} or {@code data.tar.xz}: the data directories of nodes and groups; see {@link ReleasedData}.
- *   <li>{@code expected.json}: what is in this data; see {@link ExpectedState}.
+ *   <li>{@code expected.json}, unless only programs open the data: what is in it; see {@link ExpectedState}.
  *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
  *   <li>{@code memory.backup} and {@code disk.backup}, if the release has them: backups of an application's groups.
  *   <li>{@code backups} and {@code shop.env}, if the release has them: backups for running hosts, and keys to import under {@code env/}.
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 record Release(Path directory) {
     /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "83ad7930";
+    static final String LATEST = "d329f2d6";
 
     static List<Release> all() {
         try {
@@ -39,7 +39,7 @@ record Release(Path directory) {
 
     /** Their data has the coordination nodes {@code n1} to {@code n3}. */
     static List<Release> withCluster() {
-        return all().stream()
+        return with("expected.json").stream()
                 .filter(release -> Stream.of(withSingleServer(), withWorker(), withLogKinds())
                         .noneMatch(others -> others.contains(release)))
                 .toList();

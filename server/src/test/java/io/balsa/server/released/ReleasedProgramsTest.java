@@ -48,30 +48,41 @@ class ReleasedProgramsTest {
             entry("StoredRoles", "roles"),
             entry("StoredRestores", "hosts"),
             entry("StoredMembers", "members"),
-            entry("StoredSnapshots", "streamed"));
+            entry("StoredSnapshots", "streamed"),
+            entry("StoredImports", "imported"));
 
     /** These take the directory {@code backups} after it. */
     private static final Set<String> WITH_BACKUPS =
             Set.of("3e736401/StoredHosts", "6494c31e/StoredStores", "6494c31e/StoredRestores");
 
+    /** These take an empty directory instead. */
+    private static final Set<String> WITH_EMPTY_DIRECTORY = Set.of("GrowingGroup", "ImportedStates");
+
+    /** The data of {@code StoredImports} names this port, which a member that joins may try. */
+    private static final int IMPORTED_PORT = 17121;
+
     /** One member of {@code StoredRoles} listens at the address in its data. */
     private static final int STORED_PORT = 17113;
 
     /** These take several free ports instead of one. */
-    private static final Map<String, Integer> PORTS = Map.of(
-            "GroupClient", 3,
-            "StoredCatalog", 3,
-            "GrowingGroup", 3,
-            "StoredDivergence", 3,
-            "StoredHosts", 4,
-            "CheckedNode", 2,
-            "StoredRoles", 3,
-            "StoredRestores", 3,
-            "SharedReads", 2,
-            "StoredMembers", 3);
+    private static final Map<String, Integer> PORTS = Map.ofEntries(
+            entry("GroupClient", 3),
+            entry("StoredCatalog", 3),
+            entry("GrowingGroup", 3),
+            entry("StoredDivergence", 3),
+            entry("StoredHosts", 4),
+            entry("CheckedNode", 2),
+            entry("StoredRoles", 3),
+            entry("StoredRestores", 3),
+            entry("SharedReads", 2),
+            entry("StoredMembers", 3),
+            entry("LeaderCommands", 3),
+            entry("ImportedStates", 2),
+            entry("StoredImports", 2));
 
     /** Classes that other programs use. */
-    private static final Set<String> SHARED = Set.of("Prices.java", "Checks.java", "Words.java", "WordsFile.java");
+    private static final Set<String> SHARED =
+            Set.of("Prices.java", "Checks.java", "Words.java", "WordsFile.java", "WordsMachine.java");
 
     /** These need released servers, a backup, commands or JVM flags, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
     private static final Set<String> OF_OTHER_TESTS = Set.of(
@@ -102,7 +113,7 @@ class ReleasedProgramsTest {
             runBesideANode(program);
         } else if (DATA_DIRECTORIES.containsKey(program.name())) {
             runOnData(release, program, data);
-        } else if (program.name().equals("GrowingGroup")) {
+        } else if (WITH_EMPTY_DIRECTORY.contains(program.name())) {
             runWithPorts(program, data.toString());
         } else {
             runWithPorts(program);
@@ -116,6 +127,7 @@ class ReleasedProgramsTest {
                     // A single member connects to nobody.
                     case "StoredStores", "StoredSnapshots" -> List.of();
                     case "StoredMembers" -> ExpectedState.of(release).formerPorts();
+                    case "StoredImports" -> List.of(IMPORTED_PORT);
                     default -> ExpectedState.of(release).formerGroupPorts();
                 };
         try (ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(ports)) {

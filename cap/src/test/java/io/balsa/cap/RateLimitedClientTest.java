@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client does above a rate limit of ten requests per second, in virtual time. */
@@ -147,6 +148,57 @@ class RateLimitedClientTest {
         assertThat(admitted)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
                 .hasSizeLessThan(5);
+    }
+
+    /** Reads at a fixed rate. Each result says whether that read succeeded within a second. */
+    private List<CompletableFuture<Boolean>> readSteadily(int perSecond, int seconds) {
+        List<CompletableFuture<Boolean>> reads = new ArrayList<>();
+        for (int i = 0; i < perSecond * seconds; i++) {
+            long deadlineNanos = timer.nanoTime() + Duration.ofSeconds(1).toNanos();
+            reads.add(read().thenApply(unused -> timer.nanoTime() <= deadlineNanos));
+            timer.advance(1_000 / perSecond);
+        }
+        return reads;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"token_bucket, 11", "token_bucket, 13", "token_bucket, 50", "sliding_window, 13", "sliding_window, 50"})
+    void underSustainedOverloadManyReadsMeetAShortDeadline(String strategy, int perSecond) {
+        limit(strategy);
+        readSteadily(perSecond, 15);
+        List<CompletableFuture<Boolean>> reads = readSteadily(perSecond, 30);
+        timer.advance(5_000);
+
+        assertThat(reads)
+                .filteredOn(read -> !read.isCompletedExceptionally())
+                .hasSizeGreaterThan(270)
+                .filteredOn(read -> read.getNow(false))
+                .hasSizeGreaterThan(120);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void aBurstThatDrainsSlowlyKeepsItsOrder(int secondsOfEarlierOverload) {
+        limit("token_bucket");
+        readSteadily(20, secondsOfEarlierOverload);
+        timer.advance(6_000);
+        List<CompletableFuture<?>> reads = new ArrayList<>(burst(40));
+        reads.addAll(readSteadily(8, 20));
+        timer.advance(5_000);
+
+        assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+
+    @Test
+    void aFixedNumberOfCallersIsOnlySlowedDown() {
+        limit("token_bucket");
+        List<CompletableFuture<?>> callers = new ArrayList<>(burst(35));
+        for (int i = 0; i < 10; i++) {
+            callers.replaceAll(caller -> caller.thenCompose(unused -> read()));
+        }
+        timer.advance(60_000);
+
+        assertThat(callers).allSatisfy(caller -> assertThat(caller).isCompleted());
     }
 
     @Test

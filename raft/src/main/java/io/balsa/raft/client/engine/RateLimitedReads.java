@@ -14,9 +14,13 @@ import java.util.regex.Pattern;
  * The reads that wait for the rate limit of a server, in the order of their arrival. The order tells how long a read
  * must wait at least, so one that can't be admitted in time fails at once.
  *
- * <p>Each rejection starts an ordinary backoff, but whenever a backoff ends or a new read arrives, the oldest read is
+ * <p>Each rejection starts an ordinary backoff, but whenever a backoff ends or a new read arrives, the first read is
  * sent. So the server sees as many attempts as without the queue, and commands and other clients keep their share of
- * the limit. Owned by the loop.
+ * the limit.
+ *
+ * <p>A queue that still grows or overflows after a whole timeout is overloaded: no order can serve all its reads, and
+ * the order of arrival serves each one late, when its caller may have given up. So every other read that it admits goes
+ * first. The others then wait twice as long, but none starves. Owned by the loop.
  */
 final class RateLimitedReads {
     /** Older servers don't name the rate, so their reads retry in no order. */
@@ -33,6 +37,15 @@ final class RateLimitedReads {
         final long sinceNanos;
         long sweptNanos;
 
+        /** The most reads that have waited during the first timeout, when an overload can't be told from a burst. */
+        int burstSize;
+
+        /** Stays set until the queue is empty, which discards the backlog. */
+        boolean isOverloaded;
+
+        /** Whether the last read that was admitted went first. */
+        boolean wasOvertaken;
+
         Backlog(long nowNanos) {
             sinceNanos = nowNanos;
             sweptNanos = nowNanos;
@@ -48,7 +61,7 @@ final class RateLimitedReads {
     }
 
     /**
-     * Queues or fails a read that a server has rejected. The caller backs off, and then calls {@link #sendOldest}.
+     * Queues or fails a read that a server has rejected. The caller backs off, and then calls {@link #sendFirst}.
      *
      * @return false, without any effect, unless the rejection names a rate limit
      */
@@ -63,7 +76,7 @@ final class RateLimitedReads {
         if (read.wasQueued) {
             backlog.reads.addFirst(read);
         } else {
-            addLast(read, backlog);
+            admit(read, backlog);
         }
         return true;
     }
@@ -75,23 +88,30 @@ final class RateLimitedReads {
             return false;
         }
         read.noteRejection(address, backlog.rejection);
-        if (addLast(read, backlog)) {
-            // The read takes the place of the oldest, whose backoff is still running.
-            sendOldest(address);
+        if (admit(read, backlog)) {
+            // The read takes the place of the first, whose backoff is still running.
+            sendFirst(address);
         }
         return true;
     }
 
-    private static boolean addLast(ReadCall read, Backlog backlog) {
+    private static boolean admit(ReadCall read, Backlog backlog) {
         long nowNanos = read.dispatcher.nanoTime();
         long restNanos = read.restNanos(nowNanos);
         backlog.sweep(nowNanos);
         int ahead = backlog.reads.size();
         long spareNanos = restNanos - ahead * backlog.intervalNanos;
         // A burst may use its whole timeout. A queue that has lasted longer is kept a little shorter, or each read
-        // would
-        // wait for nearly its whole timeout, and many in vain.
+        // would wait for nearly its whole timeout, and many in vain.
         boolean isStanding = nowNanos - backlog.sinceNanos >= read.timeoutNanos;
+        if (!isStanding) {
+            backlog.burstSize = Math.max(backlog.burstSize, ahead + 1);
+        } else if (ahead > backlog.burstSize || CallQueue.isTooLate(spareNanos, restNanos)) {
+            backlog.isOverloaded = true;
+        }
+        if (backlog.isOverloaded) {
+            spareNanos -= ahead * backlog.intervalNanos;
+        }
         if (ahead > 0 && (spareNanos < 0 || (isStanding && CallQueue.isTooLate(spareNanos, restNanos)))) {
             String why = "the rate limit can't admit it within " + TimedCall.inWords(read.timeoutNanos) + ", behind "
                     + ahead + " other reads" + read.reasons();
@@ -99,18 +119,23 @@ final class RateLimitedReads {
             return false;
         }
         read.wasQueued = true;
-        backlog.reads.addLast(read);
+        backlog.wasOvertaken = backlog.isOverloaded && !backlog.wasOvertaken;
+        if (backlog.wasOvertaken) {
+            backlog.reads.addFirst(read);
+        } else {
+            backlog.reads.addLast(read);
+        }
         return true;
     }
 
-    void sendOldest(String address) {
+    void sendFirst(String address) {
         Backlog backlog = backlogAt(address);
         if (backlog != null) {
             backlog.reads.removeFirst().attemptNow(address);
         }
     }
 
-    /** Drops the oldest reads that have ended, and returns the backlog; null if no read is left. */
+    /** Drops the first reads that have ended, and returns the backlog; null if no read is left. */
     private Backlog backlogAt(String address) {
         Backlog backlog = backlogs.get(address);
         while (backlog != null

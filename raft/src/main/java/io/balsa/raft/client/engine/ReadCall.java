@@ -78,7 +78,7 @@ public class ReadCall extends Call<ClientResponse.Answer> {
     Runnable retryAfter(String address, ClientResponse.Busy rejection) {
         RateLimitedReads queue = dispatcher.rateLimitedReads();
         return queue.addRejected(this, address, rejection)
-                ? () -> queue.sendOldest(address)
+                ? () -> queue.sendFirst(address)
                 : super.retryAfter(address, rejection);
     }
 

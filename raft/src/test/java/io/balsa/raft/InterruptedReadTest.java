@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.port.DiskState;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class InterruptedReadTest extends GroupFixture {
     private volatile Call user = Call.APPLY;
     private volatile Call failing;
     private volatile IOException failure;
-    private volatile boolean dropsCauses;
+    private volatile Function<IOException, RuntimeException> wrapper = UncheckedIOException::new;
 
     enum Kind {
         PLAIN,
@@ -76,7 +76,15 @@ class InterruptedReadTest extends GroupFixture {
                 channel.size();
                 return List.copyOf(words);
             } catch (IOException e) {
-                throw dropsCauses ? new IllegalStateException("no index") : new UncheckedIOException(e);
+                throw wrapper.apply(e);
+            }
+        }
+
+        long sizeByOwnChannel() {
+            try (FileChannel own = FileChannel.open(directory.resolve("index"))) {
+                return own.size();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
 
@@ -174,6 +182,7 @@ class InterruptedReadTest extends GroupFixture {
 
     @Test
     void aHostFinishesTheStartOfAReplicaWhoseStoreIsBeingReopened() throws Exception {
+        user = Call.POSITION;
         CompletableFuture<Void> reopening = new CompletableFuture<>();
         CompletableFuture<Void> created = new CompletableFuture<>();
         DiskState.Opener<ChannelStore> opener = directory -> {
@@ -189,7 +198,12 @@ class InterruptedReadTest extends GroupFixture {
                 .requestTimeout(TIMEOUT)
                 .eachGroup(setup -> setup.diskState(opener).onStart(replica -> {
                     CompletableFuture<?> unused = replica.read(LOCAL, store -> {
-                        throw new UncheckedIOException(new ClosedByInterruptException());
+                        Thread.currentThread().interrupt();
+                        try {
+                            return ((ChannelStore) store).lookUp();
+                        } finally {
+                            Thread.interrupted();
+                        }
                     });
                     await(reopening::isDone);
                 }))
@@ -222,6 +236,10 @@ class InterruptedReadTest extends GroupFixture {
         "PLAIN, APPLY, CAUGHT_AND_CLEARED",
         "PLAIN, POSITION, CAUGHT",
         "PLAIN, SYNC, CAUGHT_AND_CLEARED",
+        "PLAIN, SYNC, THROWN",
+        "PLAIN, READ, THROWN_AND_CLEARED",
+        "PLAIN, SHARED_READ, THROWN",
+        "CONCURRENT, SYNC, THROWN",
         "PLAIN, READ, CAUGHT",
         "PLAIN, SHARED_READ, CAUGHT",
         "CONCURRENT, APPLY, CAUGHT",
@@ -274,11 +292,51 @@ class InterruptedReadTest extends GroupFixture {
 
     @Test
     void aStoreThatHidesTheCauseIsReopenedByItsNextCommand() throws Exception {
-        dropsCauses = true;
+        wrapper = cause -> new IllegalStateException("no index");
         RaftGroup<ChannelStore> group = start(Kind.PLAIN);
         interrupt(group, Interrupt.THROWN);
 
         propose(group, "c");
+        assertThat(group.readShared(ChannelStore::lookUp)).containsExactly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PLAIN, false", "PLAIN, true", "CONCURRENT, false", "QUICK, false", "HOSTED, false"})
+    @Tag("slow")
+    void aStoreWithAChannelPerReadStaysOpen(Kind kind, boolean clearsStatus) throws Exception {
+        RaftGroup<ChannelStore> group = start(kind);
+        for (String word : List.of("c", "d")) {
+            Throwable failed = catchThrowable(() -> group.readShared(store -> {
+                Thread.currentThread().interrupt();
+                try {
+                    return store.sizeByOwnChannel();
+                } finally {
+                    if (clearsStatus) {
+                        Thread.interrupted();
+                    }
+                }
+            }));
+            assertThat(Thread.interrupted()).isEqualTo(!clearsStatus);
+            assertThat(failed).hasStackTraceContaining("ClosedByInterruptException");
+            propose(group, word);
+            get(group.snapshotNow());
+        }
+        assertThat(group.readShared(ChannelStore::lookUp)).containsExactly("a", "b", "c", "d");
+        assertThat(stores).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"APPLY", "POSITION", "SYNC"})
+    void aStoreThatThrowsAnIoErrorIsReopenedToo(Call first) throws Exception {
+        user = first;
+        wrapper = cause -> {
+            throw new IOError(cause);
+        };
+        RaftGroup<ChannelStore> group = start(Kind.PLAIN);
+        interrupt(group, Interrupt.THROWN);
+
+        propose(group, "c");
+        get(group.snapshotNow());
         assertThat(group.readShared(ChannelStore::lookUp)).containsExactly("a", "b", "c");
     }
 

@@ -60,7 +60,8 @@ public interface DiskState {
      * result that says so: an exception would halt every member. But <em>throw an I/O error</em>, such as a full disk or a corrupt file, and never
      * return it as a result: the other members have applied that command, so this store would differ from theirs.
      *
-     * @param commands up to 1,024, in order. Empty if only the position advances
+     * @param commands up to 1,024, in order. Empty if only the position advances, or, with the same position, to
+     *     probe the store after an interrupted read
      * @param position a few bytes that identify the group and the last log entry of this batch
      * @return one result per command; a null element counts as empty
      */

@@ -100,7 +100,7 @@ public final class RunningCopy {
      *
      * @param overflowsBefore the {@link #overflows} at that time
      */
-    public static boolean hasCaused(Exception failure, long overflowsBefore) {
+    public static boolean hasCaused(Throwable failure, long overflowsBefore) {
         awaitSpace();
         if (DiskSpace.isShortage(failure) && overflows() == overflowsBefore) {
             // A store may free the space of its copy before it reports the failure.

@@ -108,7 +108,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     /**
      * Runs a function of the application on the open store, which is reopened if the function meets a channel that
-     * an interrupt has closed.
+     * the interrupt of another read has closed. After its own interrupt, the store is only probed.
      *
      * @param isShared whether the current thread is the application's, which may interrupt it
      */
@@ -265,7 +265,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     @Override
     public List<byte[]> applyAll(List<LogEntry> entries) {
-        managed.recover();
+        managed.recoverBefore(entries);
         long storedIndex = managed.position().index();
         List<DiskState.Command> commands = new ArrayList<>(entries.size());
         List<GroupSessions.Step> steps = new ArrayList<>(entries.size());

@@ -12,6 +12,7 @@ import io.balsa.raft.storage.files.DiskSpace;
 import io.balsa.raft.storage.files.DurableFiles;
 import io.balsa.raft.storage.files.RunningCopy;
 import io.balsa.raft.storage.snapshot.FormerLog;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -84,6 +86,9 @@ final class ManagedStore<S extends DiskState> {
 
     /** The failure that has shown that a read has closed a channel of the open store; null if there is none. */
     private final AtomicReference<Throwable> closedChannel = new AtomicReference<>();
+
+    /** An interrupted read sets it, and the applier clears it, so that at most one {@link #probe} is queued. */
+    private final AtomicBoolean isProbeDue = new AtomicBoolean();
 
     /** @param appliedIndex the last entry that the node has applied, up to which a reopened store may be replayed */
     ManagedStore(
@@ -173,7 +178,11 @@ final class ManagedStore<S extends DiskState> {
         } catch (Throwable failure) {
             // Without an interrupt, the function may have met a closed channel of its own.
             if (current.noteFailedRead(failure)) {
-                requestReopenAfter(failure);
+                if (!current.noteOwnInterrupt(failure)) {
+                    requestReopenAfter(failure);
+                } else if (!isProbeDue.getAndSet(true)) {
+                    snapshots.runOnApplier(this::recoverFromInterrupt);
+                }
             }
             throw failure;
         } finally {
@@ -197,6 +206,7 @@ final class ManagedStore<S extends DiskState> {
         survivedOverflows = RunningCopy.overflows();
         interrupts = new StoreInterrupts();
         closedChannel.set(null);
+        isProbeDue.set(false);
         store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
         type = store.getClass();
         byte[] stored = call("return its position", store::position);
@@ -246,7 +256,7 @@ final class ManagedStore<S extends DiskState> {
             position = last;
             survivedOverflows = overflows;
             return Optional.of(results);
-        } catch (Exception failure) {
+        } catch (Exception | IOError failure) {
             String name = store.getClass().getSimpleName();
             if ((interrupts.mayHaveCaused(failure) || RunningCopy.hasCaused(failure, survivedOverflows))
                     && reopenAt(before, before.index(), failure)) {
@@ -283,7 +293,7 @@ final class ManagedStore<S extends DiskState> {
             store.sync();
             survived.run();
             syncedOverflows = overflows;
-        } catch (Exception failure) {
+        } catch (Exception | IOError failure) {
             // A closed channel, unlike other errors, does not mean that the operating system has dropped writes.
             if (requestReopenAfter(failure)) {
                 throw new StorageException(describe("sync", failure), failure);
@@ -340,9 +350,14 @@ final class ManagedStore<S extends DiskState> {
         }
     }
 
-    /** Reopens the store if a failure on another thread has asked for that. */
-    void recover() {
+    /** Reopens the store if a failure on another thread has asked for that, or if these entries can't risk one. */
+    void recoverBefore(List<LogEntry> entries) {
         recoverFromSync();
+        // A store may meet the closed channel after it has written the batch. Without sessions, that halts the member.
+        Optional<Throwable> suspicion = interrupts.suspicion();
+        if (suspicion.isPresent() && !entries.stream().allMatch(ManagedStore::mayLoseResult)) {
+            closedChannel.compareAndSet(null, suspicion.get());
+        }
         recoverFromInterrupt();
     }
 
@@ -361,8 +376,26 @@ final class ManagedStore<S extends DiskState> {
         return true;
     }
 
+    /**
+     * Has the store write its position again, to find a closed channel before a command or another read does. Unlike a
+     * sync, an empty batch is quick, and any failure of it is safe to recover from.
+     */
+    private void probe() {
+        try {
+            store.position();
+            if (position.index() > 0) {
+                store.apply(List.of(), position.encode(group));
+            }
+        } catch (Exception | IOError failure) {
+            closedChannel.compareAndSet(null, failure);
+        }
+    }
+
     /** Reopens a store whose channel a read has closed, and syncs it. */
     private void recoverFromInterrupt() {
+        if (isProbeDue.getAndSet(false) && closedChannel.get() == null) {
+            probe();
+        }
         Throwable cause = closedChannel.get();
         if (cause == null) {
             return;
@@ -385,7 +418,7 @@ final class ManagedStore<S extends DiskState> {
      * @param failure gets further failures as suppressed ones
      * @return whether the store is open, at that position or beyond
      */
-    private boolean reopenAt(StorePosition target, long lastIndex, Exception failure) {
+    private boolean reopenAt(StorePosition target, long lastIndex, Throwable failure) {
         lock.writeLock().lock();
         boolean isRepaired = false;
         try {
@@ -535,7 +568,7 @@ final class ManagedStore<S extends DiskState> {
         }
     }
 
-    private void closeAfter(Exception failure) {
+    private void closeAfter(Throwable failure) {
         try {
             closeStore();
         } catch (StorageException another) {

@@ -3,7 +3,9 @@ package io.balsa.raft.storage.store;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,9 @@ final class StoreInterrupts {
 
     /** How many of the interrupts a later sync has survived. They explain only a closed channel. */
     private volatile long survived;
+
+    /** The last closed channel that an interrupted read has met; null if none has. It may have been the read's own. */
+    private final AtomicReference<Throwable> suspicion = new AtomicReference<>();
 
     void beginSharedRead() {
         if (!wasShared) {
@@ -47,6 +52,22 @@ final class StoreInterrupts {
         return interrupts.get() > 0;
     }
 
+    /**
+     * Notes and returns whether a read has met a closed channel that its own interrupt explains. That is no evidence
+     * against the store, which may open a channel per read. An exception that the store throws a second time is.
+     */
+    boolean noteOwnInterrupt(Throwable failure) {
+        boolean isInterrupted = Thread.currentThread().isInterrupted();
+        Optional<Throwable> closed =
+                causeOf(failure, isInterrupted ? ClosedChannelException.class : ClosedByInterruptException.class);
+        return closed.isPresent() && !closed.get().equals(suspicion.getAndSet(closed.get()));
+    }
+
+    /** No later success clears it, since that call may not have used the channel. */
+    Optional<Throwable> suspicion() {
+        return Optional.ofNullable(suspicion.get());
+    }
+
     /** Called before a sync. The result is run if that succeeds. */
     Runnable beginSync() {
         long before = interrupts.get();
@@ -67,12 +88,17 @@ final class StoreInterrupts {
 
     /** Also accepts a failure that names no channel, since a store need not keep the causes of its exceptions. */
     boolean mayHaveCaused(Throwable failure) {
-        return wasInterrupted() || hasClosedChannel(failure);
+        return wasInterrupted() || suspicion().isPresent() || hasClosedChannel(failure);
     }
 
     private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+        return causeOf(failure, type).isPresent();
+    }
+
+    private static Optional<Throwable> causeOf(Throwable failure, Class<? extends Throwable> type) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .anyMatch(type::isInstance);
+                .filter(type::isInstance)
+                .findFirst();
     }
 }

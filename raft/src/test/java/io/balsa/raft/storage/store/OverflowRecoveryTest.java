@@ -20,6 +20,7 @@ import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.sessions.SessionCommand.Outcome;
 import io.balsa.raft.storage.directory.GroupLayout;
 import java.io.Flushable;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -265,14 +266,92 @@ class OverflowRecoveryTest {
         assertThat(Thread.interrupted()).isTrue();
     }
 
+    /** One read is interrupted, and the next one meets the closed channel. */
     private void failRead() {
+        interruptRead();
+        meetClosedChannel(true);
+    }
+
+    private void failRead(IOException cause) {
         assertThatThrownBy(() -> machine.runRead(
                         store -> {
-                            throw new UncheckedIOException(new ClosedByInterruptException());
+                            throw new UncheckedIOException(cause);
                         },
                         machine.store(),
                         true))
                 .isInstanceOf(UncheckedIOException.class);
+    }
+
+    @Test
+    void interruptedReadsShareOneProbeThatChangesNothing() throws IOException {
+        applyHistory(2);
+        Store before = machine.store();
+        Written written = latest();
+        failRead(new ClosedByInterruptException());
+        Thread.currentThread().interrupt();
+        failRead(new ClosedChannelException());
+        assertThat(Thread.interrupted()).isTrue();
+
+        applier.remove().run();
+        assertThat(applier).isEmpty();
+        assertThat(latest()).isNotSameAs(written).isEqualTo(written);
+        assertThat(machine.store()).isSameAs(before);
+    }
+
+    @Test
+    void aStoreWithoutAPositionGetsNoneFromAProbe() {
+        failRead(new ClosedByInterruptException());
+        applier.remove().run();
+
+        assertThat(latest().position()).isEmpty();
+    }
+
+    @Test
+    void aProbePrecedesTheNextBatchWhichThenKeepsItsResults() throws IOException {
+        applyHistory(2);
+        failRead(new ClosedByInterruptException());
+        failNextWrite(7, () -> {});
+
+        assertThat(Outcome.resultOf(apply(command(3, "c")))).asString(UTF_8).isEqualTo("c");
+    }
+
+    @Test
+    void aStoreThatRethrowsTheExceptionOfAnInterruptIsReopened() throws IOException {
+        applyHistory(2);
+        Store before = machine.store();
+        IOException remembered = new ClosedByInterruptException();
+        failRead(remembered);
+        applier.remove().run();
+        failRead(remembered);
+        applier.remove().run();
+
+        assertThat(machine.store()).isNotSameAs(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, false", "true, false, false", "true, false, true", "false, true, false"})
+    void aClosedChannelThatOnlyACommandMeetsHaltsNothing(boolean hasSession, boolean isWritten, boolean isError)
+            throws IOException {
+        applyHistory(2);
+        Store harmed = machine.store();
+        failRead(new ClosedByInterruptException());
+        applier.remove().run();
+        sync();
+        afterWrites.add(() -> {
+            if (harmed.equals(machine.store())) {
+                if (!isWritten) {
+                    batches.remove(batches.size() - 1);
+                }
+                if (isError) {
+                    throw new IOError(new ClosedChannelException());
+                }
+                throw new IOException("no index");
+            }
+        });
+
+        apply(hasSession ? command(3, "c") : "c".getBytes(UTF_8));
+        assertThat(machine.store()).isNotSameAs(harmed);
+        assertThat(latest().text()).isEqualTo("a2p4b6c7");
     }
 
     /** Otherwise the store might write the batch and then fail, which loses the results. */

@@ -165,7 +165,8 @@ class RateLimitedClientTest {
     @CsvSource({"token_bucket, 11", "token_bucket, 13", "token_bucket, 50", "sliding_window, 13", "sliding_window, 50"})
     void underSustainedOverloadManyReadsMeetAShortDeadline(String strategy, int perSecond) {
         limit(strategy);
-        readSteadily(perSecond, 15);
+        // At 11 per second, the queue takes most of a minute to overflow.
+        readSteadily(perSecond, 60);
         List<CompletableFuture<Boolean>> reads = readSteadily(perSecond, 30);
         timer.advance(5_000);
 
@@ -184,6 +185,17 @@ class RateLimitedClientTest {
         timer.advance(6_000);
         List<CompletableFuture<?>> reads = new ArrayList<>(burst(40));
         reads.addAll(readSteadily(8, 20));
+        timer.advance(5_000);
+
+        assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+
+    @Test
+    void aBurstFitsBehindAShortStandingQueue() {
+        limit("token_bucket");
+        List<CompletableFuture<?>> reads = new ArrayList<>(burst(15));
+        reads.addAll(readSteadily(10, 10));
+        reads.addAll(burst(30));
         timer.advance(5_000);
 
         assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * sent. So the server sees as many attempts as without the queue, and commands and other clients keep their share of
  * the limit.
  *
- * <p>A queue that still grows or overflows after a whole timeout is overloaded: no order can serve all its reads, and
+ * <p>A queue that still overflows after a whole timeout is overloaded: no order can serve all its reads, and
  * the order of arrival serves each one late, when its caller may have given up. So every other read that it admits goes
  * first. The others then wait twice as long, but none starves. Owned by the loop.
  */
@@ -36,9 +36,6 @@ final class RateLimitedReads {
         long intervalNanos;
         final long sinceNanos;
         long sweptNanos;
-
-        /** The most reads that have waited during the first timeout, when an overload can't be told from a burst. */
-        int burstSize;
 
         /** Stays set until the queue is empty, which discards the backlog. */
         boolean isOverloaded;
@@ -104,9 +101,7 @@ final class RateLimitedReads {
         // A burst may use its whole timeout. A queue that has lasted longer is kept a little shorter, or each read
         // would wait for nearly its whole timeout, and many in vain.
         boolean isStanding = nowNanos - backlog.sinceNanos >= read.timeoutNanos;
-        if (!isStanding) {
-            backlog.burstSize = Math.max(backlog.burstSize, ahead + 1);
-        } else if (ahead > backlog.burstSize || CallQueue.isTooLate(spareNanos, restNanos)) {
+        if (isStanding && CallQueue.isTooLate(spareNanos, restNanos)) {
             backlog.isOverloaded = true;
         }
         if (backlog.isOverloaded) {

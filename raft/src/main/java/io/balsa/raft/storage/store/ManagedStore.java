@@ -179,7 +179,7 @@ final class ManagedStore<S extends DiskState> {
             // Without an interrupt, the function may have met a closed channel of its own.
             if (current.noteFailedRead(failure)) {
                 if (!current.noteOwnInterrupt(failure)) {
-                    requestReopenAfter(failure);
+                    requestReopenAfter(current.explainFailedRead(failure));
                 } else if (!isProbeDue.getAndSet(true)) {
                     snapshots.runOnApplier(this::recoverFromInterrupt);
                 }
@@ -386,7 +386,7 @@ final class ManagedStore<S extends DiskState> {
             if (position.index() > 0) {
                 store.apply(List.of(), position.encode(group));
             }
-        } catch (Exception | IOError failure) {
+        } catch (Exception | IOError | AssertionError failure) {
             closedChannel.compareAndSet(null, failure);
         }
     }
@@ -584,7 +584,7 @@ final class ManagedStore<S extends DiskState> {
             if (open != null) {
                 open.close();
             }
-        } catch (Exception failure) {
+        } catch (Exception | IOError failure) {
             if (!interrupts.mayHaveCaused(failure)) {
                 throw new StorageException(describe("close", failure), failure);
             }
@@ -606,7 +606,7 @@ final class ManagedStore<S extends DiskState> {
     private <T> T call(String what, Callable<T> call) {
         try {
             return call.call();
-        } catch (Exception failure) {
+        } catch (Exception | IOError failure) {
             throw new StorageException(describe(what, failure), failure);
         }
     }

@@ -63,6 +63,12 @@ final class StoreInterrupts {
         return closed.isPresent() && !closed.get().equals(suspicion.getAndSet(closed.get()));
     }
 
+    /** A store may report a closed channel in its own words, so an uninterrupted failure confirms a suspicion. */
+    Throwable explainFailedRead(Throwable failure) {
+        boolean isInterrupted = Thread.currentThread().isInterrupted() || hasCause(failure, InterruptedException.class);
+        return isInterrupted ? failure : suspicion().orElse(failure);
+    }
+
     /** No later success clears it, since that call may not have used the channel. */
     Optional<Throwable> suspicion() {
         return Optional.ofNullable(suspicion.get());

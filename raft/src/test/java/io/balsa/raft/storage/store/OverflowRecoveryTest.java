@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store fails because a checkpoint has filled the disk or a read was interrupted, and is then reopened. */
 class OverflowRecoveryTest {
@@ -315,14 +316,15 @@ class OverflowRecoveryTest {
         assertThat(Outcome.resultOf(apply(command(3, "c")))).asString(UTF_8).isEqualTo("c");
     }
 
-    @Test
-    void aStoreThatRethrowsTheExceptionOfAnInterruptIsReopened() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStoreWhoseNextReadFailsTooIsReopened(boolean rethrows) throws IOException {
         applyHistory(2);
         Store before = machine.store();
         IOException remembered = new ClosedByInterruptException();
         failRead(remembered);
         applier.remove().run();
-        failRead(remembered);
+        failRead(rethrows ? remembered : new IOException("the index is closed"));
         applier.remove().run();
 
         assertThat(machine.store()).isNotSameAs(before);

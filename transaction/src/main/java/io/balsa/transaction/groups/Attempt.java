@@ -56,19 +56,22 @@ final class Attempt {
     private final List<Part> others;
     private final Plan plan;
 
-    /** The ids of the other groups, as they are now. */
-    private final Map<Part, String> groupIds = new LinkedHashMap<>();
+    /** All steps use the IDs that the groups had when the attempt began. */
+    private final Map<Member, String> groupIds;
 
-    /** @param plan whose groups have reported their ids */
-    Attempt(TransactionId id, Member decider, Plan plan) {
+    Attempt(TransactionId id, Member decider, Plan plan, Map<Member, String> groupIds) {
         this.id = id;
         this.plan = plan;
+        this.groupIds = groupIds;
         primary = plan.parts().stream()
                 .filter(part -> part.member().equals(decider))
                 .findFirst()
                 .orElseThrow();
         others = plan.parts().stream().filter(part -> !part.equals(primary)).toList();
-        others.forEach(part -> groupIds.put(part, part.member().id()));
+    }
+
+    private String groupIdOf(Part part) {
+        return groupIds.get(part.member());
     }
 
     CompletableFuture<Outcome> run() {
@@ -79,7 +82,7 @@ final class Attempt {
                     part.member()
                             .participant()
                             .prepare(
-                                    groupIds.get(part),
+                                    groupIdOf(part),
                                     id,
                                     part.content().conditions(),
                                     part.content().actions()));
@@ -134,7 +137,7 @@ final class Attempt {
         }
         unchecked.add(primary);
         Map<String, CompletableFuture<Optional<TransactionResult>>> checks = new LinkedHashMap<>();
-        unchecked.forEach(part -> checks.put(part.member().name(), DryRun.objectionOf(part)));
+        unchecked.forEach(part -> checks.put(part.member().name(), DryRun.objectionOf(part, groupIdOf(part))));
         return whenAllAreDone(checks.values()).thenApply(done -> {
             checks.forEach((group, check) -> check.join().ifPresent(result -> unsuccessful.put(group, result)));
             if (unsuccessful.isEmpty()) {
@@ -160,7 +163,7 @@ final class Attempt {
                                 id,
                                 primary.content().conditions(),
                                 primary.content().actions(),
-                                List.copyOf(groupIds.values()),
+                                others.stream().map(this::groupIdOf).toList(),
                                 primary.member().finishedOf(id.session())),
                 (result, failure) -> {
                     if (failure == null && result.isPresent() && result.get().succeeded()) {
@@ -246,7 +249,7 @@ final class Attempt {
     private Map<Part, CompletableFuture<Long>> finishing(List<Part> parts, boolean commit) {
         Map<Part, CompletableFuture<Long>> finishing = new LinkedHashMap<>();
         for (Part part : parts) {
-            finishing.put(part, part.member().participant().finish(groupIds.get(part), id, commit));
+            finishing.put(part, part.member().participant().finish(groupIdOf(part), id, commit));
         }
         return finishing;
     }

@@ -17,7 +17,7 @@ final class DryRun {
     private DryRun() {}
 
     /** The result of the part if a condition does not hold, or a counter would fall below its floor. Empty otherwise, and if the group can't say. */
-    static CompletableFuture<Optional<TransactionResult>> objectionOf(Attempt.Part part) {
+    static CompletableFuture<Optional<TransactionResult>> objectionOf(Attempt.Part part, String groupId) {
         Map<Condition, Action> floors = new LinkedHashMap<>();
         for (Action action : part.content().actions()) {
             if (action instanceof Action.Add add && add.floor().isPresent()) {
@@ -31,7 +31,7 @@ final class DryRun {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Participant group = part.member().participant();
-        return group.begin(part.member().id())
+        return group.begin(groupId)
                 .map(id -> group.commit(id, conditions, List.of(), List.of(), List.of()))
                 .orElse(CompletableFuture.completedFuture(Optional.empty()))
                 .exceptionally(failure -> Optional.empty())

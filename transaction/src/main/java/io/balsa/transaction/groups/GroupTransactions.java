@@ -235,9 +235,11 @@ public final class GroupTransactions implements AutoCloseable {
     }
 
     private CompletableFuture<Attempt.Outcome> tryOnce(Attempt.Plan plan) {
+        Map<Member, String> groupIds = new ConcurrentHashMap<>();
         CompletableFuture<?> identified = CompletableFuture.completedFuture(null);
         for (Attempt.Part part : plan.parts()) {
-            identified = identified.thenCombine(part.member().identify(), (before, id) -> null);
+            identified =
+                    identified.thenCombine(part.member().identify(), (before, id) -> groupIds.put(part.member(), id));
         }
         return identified
                 .exceptionally(failure -> {
@@ -250,11 +252,11 @@ public final class GroupTransactions implements AutoCloseable {
                     // decide.
                     Member primary = plan.decider().map(members::get).orElseGet(() -> plan.parts().stream()
                             .map(Attempt.Part::member)
-                            .min(Comparator.comparing(Member::id))
+                            .min(Comparator.comparing(groupIds::get))
                             .orElseThrow());
                     return primary.participant()
-                            .begin(primary.id())
-                            .map(id -> new Attempt(id, primary, plan).run())
+                            .begin(groupIds.get(primary))
+                            .map(id -> new Attempt(id, primary, plan, groupIds).run())
                             .orElseGet(() -> CompletableFuture.completedFuture(
                                     new Attempt.Undone("no session is open in group '" + primary.name() + "'")));
                 });

@@ -18,7 +18,7 @@ final class Member {
     /** Transactions that this group has committed, and whose parts are all finished. */
     private final Queue<TransactionId> finished = new ConcurrentLinkedQueue<>();
 
-    /** Empty until the group has told it. */
+    /** It is empty while unknown. Any transaction may reset it, so each attempt keeps the ID that it began with. */
     private volatile String id = "";
 
     Member(String name, Participant participant) {
@@ -35,16 +35,12 @@ final class Member {
         return participant;
     }
 
-    /** The id that the group has told last; empty if it has told none. */
-    String id() {
-        return id;
-    }
-
     /** Asks for the id of the group, unless it is known. */
     CompletableFuture<String> identify() {
-        return id.isEmpty()
+        String known = id;
+        return known.isEmpty()
                 ? participant.identify().thenApply(told -> id = told)
-                : CompletableFuture.completedFuture(id);
+                : CompletableFuture.completedFuture(known);
     }
 
     /** Called when the group has refused its id: it may have begun anew. */
@@ -63,7 +59,8 @@ final class Member {
         for (TransactionId next = finished.peek();
                 next != null && next.session() == session && numbers.size() < MOST_FORGOTTEN_AT_ONCE;
                 next = finished.peek()) {
-            // Another thread may have taken it meanwhile, and this one then takes the next.
+            // Another thread may have taken it meanwhile, and this one then takes the next. If that is of another
+            // session, the group ignores its number, which is never reused, and Finisher finds the decision later.
             TransactionId taken = finished.poll();
             if (taken != null) {
                 numbers.add(taken.number());

@@ -9,6 +9,7 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.node.LocalCluster;
@@ -16,6 +17,7 @@ import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,8 +63,10 @@ class GroupTransactionsTest {
 
     @BeforeEach
     void connect() {
-        eu = Session.connect(first.clientAddresses());
-        us = Session.connect(second.clientAddresses());
+        SessionOptions options =
+                SessionOptions.builder().requestTimeout(TestTimeouts.DEFAULT).build();
+        eu = Session.connect(first.clientAddresses(), options);
+        us = Session.connect(second.clientAddresses(), options);
         groups = GroupTransactions.over(Map.of("eu", eu, "us", us));
         eu.keyValues().put("account/7", "100");
         us.keyValues().put("account/8", "0");
@@ -237,6 +242,41 @@ class GroupTransactionsTest {
                 (proxy, method, arguments) -> method.getName().equals(name)
                         ? replacement.apply(arguments)
                         : method.invoke(target, arguments)));
+    }
+
+    // The proxy returns the future to its caller.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static Session identifiedBy(Session session, Supplier<CompletableFuture<String>> ids) {
+        Participant participant = replacing(Participant.class, session.participant(), "identify", none -> ids.get());
+        return replacing(Session.class, session, "participant", none -> participant);
+    }
+
+    /** The client knows an outdated ID of one group, as it does after that group was restored from a backup. */
+    @Test
+    void aTransactionCommitsAlthoughAnotherHasJustDiscardedTheIdOfItsGroup() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        CompletableFuture<String> euId = new CompletableFuture<>();
+        CompletableFuture<String> usId = new CompletableFuture<>();
+        Session restored = identifiedBy(
+                eu, () -> requests.incrementAndGet() == 1 ? CompletableFuture.completedFuture("0".repeat(32)) : euId);
+        try (GroupTransactions client =
+                GroupTransactions.over(Map.of("eu", restored, "us", identifiedBy(us, () -> usId)))) {
+            CompletableFuture<GroupTransactionResult> waiting = client.transaction()
+                    .then("eu", put("account/7", "60"))
+                    .then("us", put("account/8", "40"))
+                    .commitAsync();
+            CompletableFuture<GroupTransactionResult> discarding =
+                    client.transaction().then("eu", put("unrelated", "1")).commitAsync();
+            await().until(() -> requests.get() == 2);
+
+            usId.complete(us.participant().identify().get());
+            euId.complete(eu.participant().identify().get());
+
+            assertThat(waiting.get().isCommitted()).isTrue();
+            assertThat(discarding.get().isCommitted()).isTrue();
+            assertThat(text(eu, "account/7")).isEqualTo("60");
+            assertThat(text(us, "account/8")).isEqualTo("40");
+        }
     }
 
     @Test

@@ -35,6 +35,9 @@ final class ReadRequest extends Request {
     /**
      * The reads that it stands for. Those that join the batch raise it, one at a time and before the seal. After that,
      * it falls with each function but the last, under this object's lock, until the request is answered.
+     *
+     * <p>Joining and sealing take the batch's lock instead, so a thread that has not sealed the batch may see too low a
+     * count. That is harmless: it only limits the work of a turn, and capacity is released only after a seal.
      */
     private int count = 1;
 

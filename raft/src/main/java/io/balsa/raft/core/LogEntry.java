@@ -17,7 +17,10 @@ public final class LogEntry {
     private final long timeMillis;
     private final byte[] payload;
 
-    /** Every thread would set the same value, so that a race does no harm. */
+    /**
+     * Threads that encode the entry race to set it, all to the same value. That is harmless only if each reads it once,
+     * since it may change between two reads.
+     */
     private int checksum = NO_CHECKSUM;
 
     /**

@@ -81,9 +81,11 @@ public final class EntryBytes {
                 .put(code(entry.type()))
                 .put(entry.payload());
         int checksum = checksum(target, start, target.position());
-        if (entry.checksum() != checksum) {
+        // Another thread that encodes the same entry may store its checksum at any moment, so it is read only once.
+        int remembered = entry.checksum();
+        if (remembered != checksum) {
             Invariant.check(
-                    entry.checksum() == LogEntry.NO_CHECKSUM,
+                    remembered == LogEntry.NO_CHECKSUM,
                     "entry %d of term %d has changed in memory: the memory of this machine is faulty, or a program changed a command after"
                             + " it had proposed it",
                     entry.index(),

@@ -345,24 +345,29 @@ final class BackendLease implements LockLease {
 
     private void sendRelease(CompletableFuture<Boolean> result) {
         boolean again;
+        boolean isOver;
         leases.releasing(this, result);
-        if (hasLapsed) {
-            hasLapsed = false;
-            releaseInBackground();
-        }
         synchronized (this) {
             again = state == State.RELEASED;
-            if (state == State.LOST || (again && !isAbandoned && !releasing.isCompletedExceptionally())) {
-                result.complete(false);
-                return;
+            isOver = state == State.LOST || (again && !isAbandoned && !releasing.isCompletedExceptionally());
+            if (!isOver) {
+                state = State.RELEASED;
+                scope = null;
+                listeners.clear();
+                if (!renewsUntilReleased()) {
+                    stopTimer();
+                }
+                releasing = result;
             }
-            state = State.RELEASED;
-            scope = null;
-            listeners.clear();
-            if (!renewsUntilReleased()) {
-                stopTimer();
+        }
+        if (isOver) {
+            // This check follows that of the state, since the lease may expire until then.
+            if (hasLapsed) {
+                hasLapsed = false;
+                releaseInBackground();
             }
-            releasing = result;
+            result.complete(false);
+            return;
         }
         try {
             if (again || isAbandoned) {

@@ -1,6 +1,7 @@
 spring:
   application.name: shop
   datasource.url: jdbc:h2:tcp://localhost:9092/mem:shop
+  main.web-application-type: none # instances on one host would compete for port 8080
   sql.init.mode: always
   task.scheduling.pool.size: 2 # shipping goes on while an order waits for its lock
 

@@ -1,0 +1,4 @@
+FROM eclipse-temurin:17-jre
+COPY target/shop.jar /opt/shop.jar
+USER 7201
+ENTRYPOINT ["java", "-jar", "/opt/shop.jar"]

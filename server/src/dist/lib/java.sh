@@ -110,6 +110,7 @@ java_options() {
             ! has_option TrimNativeHeapInterval ||
                 options="$options -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=10000 -Xlog:trimnative=off"
             limit_inlining
+            shorten_dns_cache
             ;;
         simulate)
             use_collector Serial
@@ -135,6 +136,15 @@ java_options() {
 # With less inlining, the optimizing compiler is done much sooner. Until then it takes the processors from the real work.
 limit_inlining() {
     ! has_option FreqInlineSize || options="$options -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=100"
+}
+
+# A node does this itself, but too late if JMX or an agent has already looked up a name.
+shorten_dns_cache() {
+    # The command line would override these two variables, and any file of options that they name.
+    case " ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+        *-Dsun.net.inetaddr.ttl=* | *[[:space:]\"\']@* | *-XX:VMOptionsFile=*) ;;
+        *) options="$options -Dsun.net.inetaddr.ttl=1" ;;
+    esac
 }
 
 # Adds a collector to options, unless the user has chosen one: Java does not start with two.

@@ -92,6 +92,7 @@ public final class Balsa {
         }
         boolean isServer = arguments.length > 0 && arguments[0].equals("serve");
         if (isServer) {
+            DnsCaching.shorten();
             QueuedOutput.replaceStandardStreams();
         }
         StandardOutput out = new StandardOutput(

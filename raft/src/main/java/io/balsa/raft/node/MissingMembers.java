@@ -15,6 +15,9 @@ final class MissingMembers {
     private static final String WAY_OUT =
             ". Start them, or correct their addresses. Members may start in any order, so waiting"
                     + " longer helps if they start later";
+    private static final String LIKELY_CAUSE = ". If this lasts longer than an election, the others probably can't"
+            + " reach this node: a DNS cache may have its old IP address, or a firewall may block its peer port."
+            + " See docs/networking.md#dns-caching";
 
     private final NodeId self;
     private final Transport transport;
@@ -62,7 +65,7 @@ final class MissingMembers {
                 .map(there -> "it gets no answer from the leader, node " + there)
                 .orElse("there is no leader");
         return missing.isEmpty()
-                ? leader + ", although no member is known to be out of reach; one is elected within seconds as a rule"
+                ? leader + ", although no member is known to be out of reach" + LIKELY_CAUSE
                 : leader + ", and it can't reach " + String.join(", ", missing) + WAY_OUT;
     }
 

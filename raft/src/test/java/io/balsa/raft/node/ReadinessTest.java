@@ -67,6 +67,14 @@ class ReadinessTest {
     }
 
     @Test
+    void namesTheLikelyCauseIfItReachesAllMembersButHearsNone() {
+        try (RaftNode node = start(N1, N3)) {
+            assertThat(node.whyNotReady())
+                    .contains("there is no leader", "can't reach this node: a DNS cache may have its old IP address");
+        }
+    }
+
+    @Test
     void endsWithTheCauseWhenTheNodeHalts() {
         StorageException failure = new StorageException("the disk is gone");
         // It can't vote for itself.

@@ -1,4 +1,6 @@
-# Three Balsa nodes. Set the image, then: kubectl apply -f balsa.yaml. See docs/kubernetes.md, also for the lines that begin with #tls.
+# Three Balsa nodes. Set the image, then: kubectl apply -f balsa.yaml.
+# For TLS, create the Secret balsa-tls, and uncomment the lines that begin with #tls.
+# Prefer Kustomize, as in docs/kubernetes.md: with this file alone, `kubectl rollout undo` can't undo an edit of the ConfigMap.
 apiVersion: v1
 kind: Service
 metadata:
@@ -84,6 +86,8 @@ spec:
   replicas: 3
   # A new cluster begins when all its nodes have met, so none may wait for another.
   podManagementPolicy: Parallel
+  # A client's JVM and the cluster's DNS cache addresses for 30 s each. A faster rollout would replace all pods that it knows, and cost it its locks.
+  minReadySeconds: 30
   selector:
     matchLabels: {app: balsa}
   template:
@@ -92,7 +96,7 @@ spec:
       # Raise this with each edit of the ConfigMap, so that the pods restart.
       annotations: {config-revision: "1"}
     spec:
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
         runAsUser: 7201
@@ -119,7 +123,7 @@ spec:
             capabilities: {drop: [ALL]}
           command: ["tini", "--", "sh", "-c"]
           args:
-            - sed "s/NODE/$HOSTNAME/; s/NAMESPACE/$POD_NAMESPACE/" /etc/balsa/balsa.yaml >/tmp/balsa.yaml && exec balsa serve --config /tmp/balsa.yaml
+            - sed "s/NODE/$HOSTNAME/; s/NAMESPACE/$POD_NAMESPACE/" /etc/balsa/*.yaml >/tmp/balsa.yaml && exec balsa serve --config /tmp/balsa.yaml
           env:
             - name: POD_NAMESPACE
               valueFrom:
@@ -143,6 +147,11 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 5
             timeoutSeconds: 3
+          # Drains ignore minReadySeconds, and so do parallel rollouts before Kubernetes 1.34. With this delay, during which the node
+          # still serves, the first new pod is 30 s old before the last old one stops.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "15"]}
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}

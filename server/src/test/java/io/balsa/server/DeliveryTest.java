@@ -1,5 +1,8 @@
 package io.balsa.server;
 
+import static io.balsa.server.support.YamlTree.at;
+import static io.balsa.server.support.YamlTree.container;
+import static io.balsa.server.support.YamlTree.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -103,7 +106,7 @@ class DeliveryTest {
         Path template = Files.writeString(
                 directory.resolve("template.yaml"), (String) at(objects.get("ConfigMap"), "data", "balsa.yaml"));
         String start = (String) ((List<?>) at(container, "args")).get(0);
-        String fill = start.substring(0, start.indexOf(" /etc/balsa/balsa.yaml"));
+        String fill = start.substring(0, start.indexOf(" /etc/balsa/"));
         String filled = outputOf(
                 "sh", "-c", "HOSTNAME=balsa-1 POD_NAMESPACE=default; " + fill + " \"$0\"", template.toString());
 
@@ -157,19 +160,6 @@ class DeliveryTest {
         }
     }
 
-    /** The rules of Kubernetes' Pod Security Standard "restricted" for pods whose volumes are of usual kinds. */
-    @Test
-    void restrictedNamespacesTakeThePods() {
-        Object pod = at(kubernetes(true).get("StatefulSet"), "spec", "template", "spec");
-        assertThat(at(pod, "securityContext", "runAsNonRoot")).isEqualTo(true);
-        assertThat(at(pod, "securityContext", "seccompProfile", "type")).isEqualTo("RuntimeDefault");
-        assertThat((List<?>) at(pod, "containers")).allSatisfy(container -> {
-            assertThat(at(container, "securityContext", "allowPrivilegeEscalation"))
-                    .isEqualTo(false);
-            assertThat(at(container, "securityContext", "capabilities", "drop")).isEqualTo(List.of("ALL"));
-        });
-    }
-
     @Test
     void thePortsOfAllFilesAreTheSame() {
         Map<String, Map<String, Object>> objects = kubernetes(false);
@@ -195,7 +185,6 @@ class DeliveryTest {
         assertIsCommand(start.substring(start.indexOf("exec balsa ") + 11).split(" "));
 
         Object labels = at(pods, "spec", "template", "metadata", "labels");
-        assertThat(at(pods, "spec", "selector", "matchLabels")).isEqualTo(labels);
         assertThat(at(objects.get("PodDisruptionBudget"), "spec", "selector", "matchLabels"))
                 .isEqualTo(labels);
         assertThat(at(objects.get("Service"), "spec", "selector")).isEqualTo(labels);
@@ -208,7 +197,7 @@ class DeliveryTest {
     void theOperatorsPagesNameCommandsThatExist() {
         List<String> commands = Stream.of("operations", "membership", "kubernetes", "troubleshooting")
                 .flatMap(page -> Repository.lines("docs/" + page + ".md").stream())
-                .map(line -> line.replaceFirst("^kubectl exec \\S+ -- ", ""))
+                .map(line -> line.replaceFirst("^ *kubectl exec (?:-i )?\\S+ -- (.*?)(?: && .*)?$", "$1"))
                 .filter(line -> line.startsWith("balsa "))
                 .toList();
         assertThat(commands)
@@ -257,23 +246,10 @@ class DeliveryTest {
                 .orElseThrow(() -> new AssertionError(UNIT + " has no " + name));
     }
 
-    private static Object container(Object pod) {
-        return ((List<?>) at(pod, "containers")).get(0);
-    }
-
-    private static Map<?, ?> named(Object list, String name) {
-        return ((List<?>) list)
-                .stream()
-                        .map(item -> (Map<?, ?>) item)
-                        .filter(item -> name.equals(item.get("name")))
-                        .findFirst()
-                        .orElseThrow(() -> new AssertionError("there is no '" + name + "'"));
-    }
-
     /**
      * The objects by their kind.
      *
-     * @param isEncrypted whether the lines for TLS are in effect, as by the command in {@code docs/kubernetes.md}
+     * @param isEncrypted whether the lines for TLS are in effect
      */
     @SuppressWarnings("unchecked")
     private static Map<String, Map<String, Object>> kubernetes(boolean isEncrypted) {
@@ -285,15 +261,6 @@ class DeliveryTest {
             objects.put((String) map.get("kind"), map);
         }
         return objects;
-    }
-
-    private static Object at(Object object, String... path) {
-        Object found = object;
-        for (String key : path) {
-            found = ((Map<?, ?>) found).get(key);
-            assertThat(found).as(String.join(".", path)).isNotNull();
-        }
-        return found;
     }
 
     private static String outputOf(String... command) throws IOException, InterruptedException {

@@ -12,10 +12,15 @@ import org.junit.jupiter.api.Test;
 /** Each command of the guides for operators is typed by a test, or stands here with the reason. */
 class GuidesTest {
     private static final String NEEDS_KUBERNETES =
-            "needs Docker and Kubernetes; DeliveryTest checks the commands and the files";
+            "needs Docker and Kubernetes; DeliveryTest checks the commands, and KubernetesManifestsTest the files";
     private static final Map<String, String> NOT_TYPED = Map.of(
             "kubernetes.md: Deploy on Kubernetes", NEEDS_KUBERNETES,
-            "kubernetes.md: Enable TLS on Kubernetes", NEEDS_KUBERNETES);
+            "kubernetes.md: Enable TLS on Kubernetes", NEEDS_KUBERNETES,
+            "kubernetes.md: Scale and upgrade", NEEDS_KUBERNETES,
+            "kubernetes.md: Roll back or repair a pod", NEEDS_KUBERNETES,
+            "kubernetes.md: Replace a lost volume", NEEDS_KUBERNETES,
+            "kubernetes.md: Schedule backups", NEEDS_KUBERNETES,
+            "kubernetes.md: Restore a backup, or recover from a lost majority", NEEDS_KUBERNETES);
 
     @Test
     void eachSectionWithCommandsIsTyped() {

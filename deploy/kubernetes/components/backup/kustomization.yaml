@@ -1,0 +1,8 @@
+# Nightly backups to a volume of their own; see docs/kubernetes.md#schedule-backups.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - backup.yaml
+configMapGenerator:
+  - name: balsa-backup-script
+    files: [save.sh]

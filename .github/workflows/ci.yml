@@ -37,8 +37,8 @@ jobs:
           # The upgrade tests build the latest release, and the check of line lengths compares with earlier commits.
           fetch-depth: 0
           persist-credentials: false
-      # It installs the JDK for Windows.
-      - if: matrix.shard == 'rest'
+      # It installs the JDK for Windows, and the API server of Kubernetes.
+      - if: matrix.shard == 'rest' || matrix.shard == 'server'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -49,7 +49,7 @@ spec:
       labels: {app: shop}
     spec:
       # See docs/spring-boot.md#graceful-shutdown.
-      terminationGracePeriodSeconds: 110
+      terminationGracePeriodSeconds: 125
       securityContext:
         runAsNonRoot: true
         runAsUser: 7201
@@ -93,6 +93,10 @@ spec:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 5
             timeoutSeconds: 3
+          # Paces drains too, which ignore minReadySeconds.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "15"]}
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}

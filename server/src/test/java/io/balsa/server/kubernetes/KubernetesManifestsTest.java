@@ -64,7 +64,7 @@ class KubernetesManifestsTest {
         Files.createSymbolicLink(
                 directory.resolve("deploy"), Repository.file("deploy").toRealPath());
         config = Files.copy(
-                Repository.file("deploy/kubernetes/config.yaml"),
+                Repository.file("deploy/kubernetes/config/config.yaml"),
                 Files.createDirectory(directory.resolve("my-balsa")).resolve("config.yaml"));
     }
 
@@ -113,6 +113,18 @@ class KubernetesManifestsTest {
                 .usingRecursiveComparison()
                 .ignoringCollectionOrder()
                 .isEqualTo(effectOf(plain));
+    }
+
+    @Test
+    void theFolderCanBeAppliedLikeThePlainManifest() throws IOException {
+        String folder = outputOf(server.kubectl(
+                "create",
+                "--filename=" + Repository.file("deploy/kubernetes"),
+                "--dry-run=server",
+                "--namespace=team",
+                "--output=yaml"));
+
+        assertThat(parse(folder)).containsOnlyKeys(parse(plainManifest()).keySet());
     }
 
     @Test

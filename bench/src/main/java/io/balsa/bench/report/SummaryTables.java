@@ -35,11 +35,19 @@ final class SummaryTables {
     /** With ratios, errors and marks, and a third table for the results that fit neither. */
     static String detailed(Figures figures) {
         List<List<String>> rest = new ArrayList<>();
-        rest.add(List.of("Other setups, per second", "setup", "score"));
+        rest.add(List.of("Other setups, per second", "setup", "score", "vs. Balsa's default setup"));
         figures.rows.forEach((row, cells) -> cells.keySet().stream()
                 .filter(column -> SUBJECTS.stream().noneMatch(subject -> subject.shows(row, column)))
-                .forEach(column -> rest.add(List.of(row, Tables.title(column), detailedScore(row, cells, column)))));
+                .forEach(column -> rest.add(otherSetup(row, cells, column))));
         return tables(figures, true) + new Table(2, rest).markdown(false) + Tables.MARKS + "\n\n";
+    }
+
+    /** Some of these setups are Balsa's own, so the ratio is that of the setup, and names its direction. */
+    private static List<String> otherSetup(String row, Map<String, Cell> cells, String column) {
+        Cell cell = cells.get(column);
+        Estimate lead = lead(row, cells, column);
+        String ratio = Double.isFinite(lead.value()) ? fasterOrSlower(1 / lead.value()) + relativeError(lead) : "";
+        return List.of(row, Tables.title(column), number(cell) + Tables.marks(cell), ratio);
     }
 
     private static String tables(Figures figures, boolean isDetailed) {
@@ -82,11 +90,14 @@ final class SummaryTables {
             return "";
         }
         Estimate lead = lead(row, cells, column);
-        String error =
-                Double.isFinite(lead.error()) ? " ± " + Math.round(100 * lead.error() / lead.value()) + " %" : "";
+        String error = relativeError(lead);
         return number(cell)
                 + Tables.marks(cell)
                 + (Double.isFinite(lead.value()) ? " (" + Estimate.number(lead.value(), 2) + "×" + error + ")" : "");
+    }
+
+    private static String relativeError(Estimate ratio) {
+        return Double.isFinite(ratio.error()) ? " ± " + Math.round(100 * ratio.error() / ratio.value()) + " %" : "";
     }
 
     private static String number(Cell cell) {
@@ -124,6 +135,10 @@ final class SummaryTables {
         if (Math.abs(lead.value() - 1) <= lead.error()) {
             return "too noisy to tell";
         }
-        return Estimate.number(factor, 2) + (lead.value() > 1 ? "× faster" : "× slower");
+        return fasterOrSlower(lead.value());
+    }
+
+    private static String fasterOrSlower(double speed) {
+        return Estimate.number(Math.max(speed, 1 / speed), 2) + (speed > 1 ? "× faster" : "× slower");
     }
 }

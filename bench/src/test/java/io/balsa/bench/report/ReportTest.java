@@ -185,7 +185,7 @@ class ReportTest {
 
         assertThat(SummaryTables.plain(figures)).isEqualTo(plain);
         assertThat(SummaryTables.detailed(figures))
-                .contains("| floor | 4,000 (0.25×) |", "| Raft core commit | Balsa | 7 |");
+                .contains("| floor | 4,000 | 4× faster |", "| Raft core commit | Balsa | 7 |");
     }
 
     @Test
@@ -198,9 +198,9 @@ class ReportTest {
         assertThat(SummaryTables.plain(figures)).doesNotContain(row);
         assertThat(SummaryTables.detailed(figures).lines())
                 .containsSequence(
-                        "| " + row + " | Balsa | 900 |",
-                        "| " + row + " | SOFAJRaft | 9 (100×) |",
-                        "| " + row + " | Map with read-write lock | 450 (2×) |");
+                        "| " + row + " | Balsa | 900 |   |",
+                        "| " + row + " | SOFAJRaft | 9 | 100× slower |",
+                        "| " + row + " | Map with read-write lock | 450 | 2× slower |");
     }
 
     @ParameterizedTest

@@ -93,6 +93,13 @@ public abstract class GapBenchmark extends OwnJvmBenchmark {
         recordGap();
     }
 
+    /** Records the gap while the leader is silent and closes no socket, as on a lost host. Then kills it. */
+    protected final void freezeLeader() throws IOException, InterruptedException {
+        processes.freeze(leader());
+        recordGap();
+        processes.stop(leader(), "KILL");
+    }
+
     /** Must be called when the old leader is gone, so that only its successor can respond to the writes that this waits for. */
     protected final void recordGap() throws InterruptedException {
         long nanos = load.takeLongestGapNanos();

@@ -93,6 +93,7 @@ class BenchmarksTest {
             parts.ElectionBenchmark                 |                                                          |
             parts.FailoverBenchmark                 |                                                          |
             parts.GroupGapBenchmark.kill            | library=balsa-group                                      | gap
+            parts.GroupGapBenchmark.freeze          | library=balsa-group                                      | gap
             parts.GroupGapBenchmark.stop            | library=sofa-jraft                                       | gap
             cap.ConvergenceBenchmark                | instances=100                                            | sentMegabytes
             cap.CapWriteBenchmark                   |                                                          |

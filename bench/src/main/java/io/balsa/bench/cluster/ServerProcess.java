@@ -67,6 +67,15 @@ public final class ServerProcess implements AutoCloseable {
         close();
     }
 
+    /** Suspends the server. Its sockets stay open until it is killed. */
+    public void freeze() throws IOException, InterruptedException {
+        List<String> kill = new ArrayList<>(List.of("sh", "-c", "kill -s STOP \"$@\"", "sh"));
+        processes().forEach(process -> kill.add(String.valueOf(process.pid())));
+        if (new ProcessBuilder(kill).start().waitFor() != 0) {
+            throw new IllegalStateException("the server of " + log + " has exited, so it can't be frozen");
+        }
+    }
+
     /** Runs the same command again. */
     public ServerProcess restart() throws IOException {
         return start(command, log);

@@ -67,6 +67,11 @@ public class LockGapBenchmark extends GapBenchmark {
     }
 
     @Benchmark
+    public void freeze() throws Exception {
+        freezeLeader();
+    }
+
+    @Benchmark
     public void stop() throws Exception {
         signalLeader("TERM");
     }

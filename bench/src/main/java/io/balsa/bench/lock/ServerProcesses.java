@@ -52,6 +52,11 @@ public final class ServerProcesses implements AutoCloseable {
         stopped.add(index);
     }
 
+    /** Suspends one of them, until it is killed. */
+    public void freeze(int index) throws IOException, InterruptedException {
+        processes.get(index).freeze();
+    }
+
     /** Restarts those that were stopped, and returns their number. */
     public int restartStopped() throws IOException {
         int count = stopped.size();

@@ -67,6 +67,13 @@ public class GroupGapBenchmark extends GapBenchmark {
         signalLeader("KILL");
     }
 
+    @Benchmark
+    @Warmup(iterations = 0)
+    @Measurement(iterations = 5)
+    public void freeze() throws Exception {
+        freezeLeader();
+    }
+
     /** The member restarts in its JVM, so the code of a handover gets warm too. */
     @Benchmark
     @Warmup(iterations = 3)

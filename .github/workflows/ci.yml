@@ -32,14 +32,14 @@ jobs:
           apt-get update -q
           apt-get install -q -y --no-install-recommends ca-certificates curl git procps python3
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build the latest release, and the check of line lengths compares with earlier commits.
           fetch-depth: 0
           persist-credentials: false
       # It installs the JDK for Windows, and the API server of Kubernetes.
       - if: matrix.shard == 'rest' || matrix.shard == 'server'
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           generate-run-shell: false

@@ -9,7 +9,12 @@ import java.util.Iterator;
  * in effect again (section 6 of the paper).
  */
 final class ConfigurationHistory {
+    /**
+     * The history is ordered by index and never empty. Its first configuration is committed or the initial one, so a
+     * truncation always leaves one in effect.
+     */
     private final Deque<At> configurations = new ArrayDeque<>();
+
     private long changes;
 
     /** @param index the index of the entry or snapshot that holds the first configuration; 0 for the group's initial one */

@@ -30,7 +30,13 @@ final class Election {
 
     private final ServerState server;
     private final SplittableRandom random;
+
+    /**
+     * Each pre-vote starts a new count. It is kept apart from {@link #votes}, since a granted pre-vote binds no voter
+     * and must never elect a leader.
+     */
     private final Map<NodeId, Boolean> preVotes = new HashMap<>();
+
     /** Those of the current term, until this server follows or leads. */
     private final Map<NodeId, Boolean> votes = new HashMap<>();
 
@@ -40,7 +46,9 @@ final class Election {
     /** When this server last heard from a leader, in {@link ServerState#listeningMillis}. */
     private long leaderHeardMillis;
 
+    /** This is never reset, not even in a new term, since the last leader's lease may still rely on this server. */
     private boolean leaderHeard;
+
     /**
      * Until this time the server keeps a promise that it may have given just before it stopped: to help no other candidate.
      * A leader's lease relies on it. A server that was never in a term has promised nothing.

@@ -15,6 +15,10 @@ final class Follower {
     /** The leader's latest confirmation round that this server has seen. */
     private long round;
 
+    /**
+     * This is set when an acknowledgement must wait for the disk. It stays set until one covers {@link #verifiedIndex},
+     * or the server follows the leader of a later term.
+     */
     private boolean acknowledgementDue;
 
     Follower(ServerState server) {

@@ -16,7 +16,10 @@ import java.util.Deque;
 final class FollowerReads {
     private final ServerState server;
     private final ReadPipeline pipeline;
+
+    /** These reads arrived after the last request was sent, so no response in flight may confirm them. */
     private final Deque<Long> waiting = new ArrayDeque<>();
+
     /** Reads that belong to a question, oldest first. */
     private final Deque<Asked> asked = new ArrayDeque<>();
     /**

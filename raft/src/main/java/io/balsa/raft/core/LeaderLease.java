@@ -28,10 +28,22 @@ final class LeaderLease {
     private final int maxClockDriftPercent;
     private final long ownTimeoutMillis;
     private final Map<NodeId, Long> promises = new HashMap<>();
+
+    /** The rounds are in ascending order, and all began after the last suspension. */
     private final Deque<Round> unconfirmed = new ArrayDeque<>();
+
+    /**
+     * The lease counts from this time, when a round began that a majority has since echoed. It is
+     * {@link Long#MIN_VALUE} until there is such a round, and again after a suspension.
+     */
     private long confirmedSentMillis = Long.MIN_VALUE;
+
     private long shortestMillis;
+
+    /** This is shorter than the leader's own election timeout and than the latest promise of every follower. */
     private long leaseMillis;
+
+    /** This is set before a {@link Message.TimeoutNow} is sent, and never reset, since that may arrive late. */
     private boolean givenUp;
 
     LeaderLease(CoreOptions options) {

@@ -10,7 +10,13 @@ import java.util.Optional;
 final class LeadershipTransfer {
     private final ServerState server;
     private final Replication replication;
+
+    /**
+     * The target is another voter during a transfer, and null otherwise. While it is set, the leader accepts no
+     * proposal and begins no membership change, so that the target can catch up.
+     */
     private NodeId target;
+
     private long requestId;
     private long startedMillis;
 

@@ -6,7 +6,12 @@ import java.util.Optional;
 
 /** Collects the effects of several steps until the driver takes them as one {@link Ready}. */
 final class Outbox {
+    /**
+     * These may be sent without waiting for the disk. They are only {@link Message.AppendEntries} of a term that an
+     * earlier {@link Ready} has handed out to be saved.
+     */
     private List<Message> messages = new ArrayList<>();
+
     private List<Message> messagesAfterHardState = new ArrayList<>();
     private List<Ready.AcceptedProposals> proposals = new ArrayList<>();
     private List<Ready.ConfirmedRead> reads = new ArrayList<>();
@@ -18,7 +23,13 @@ final class Outbox {
     private List<Message.InstallSnapshotResponse> snapshotResponses = new ArrayList<>();
     private Ready.Installed installed;
     private long toldChanges;
+
+    /**
+     * This is set from a change of term or vote until a {@link Ready} takes it. Meanwhile every new message waits for
+     * that change to be durable.
+     */
     private boolean hardStateChanged;
+
     private boolean roleChanged;
     private boolean muted;
 

@@ -23,13 +23,32 @@ final class Progress {
 
     private static final long NEVER = Long.MIN_VALUE;
 
+    /** This is empty in every mode but {@link Mode#REPLICATE}, so abandoned messages never block new ones. */
     private final Inflights inflights;
+
     private final long maxGatheringMillis;
     private Mode mode = Mode.PROBE;
     private boolean probeSent;
+
+    /**
+     * Up to this index, the follower has acknowledged that its durable log equals the leader's. It never decreases,
+     * because commits rely on it: a follower that has lost such entries halts.
+     */
     private long matchIndex;
+
+    /**
+     * The next entries are sent from this index, which is above {@link #matchIndex} and at most one past the leader's
+     * last entry. It runs ahead of the acknowledgements and may fall back, so it proves nothing about the follower's
+     * log.
+     */
     private long nextIndex;
+
+    /**
+     * The follower still followed this leader after this round had begun. It is 0 before the first echo, and a late
+     * response never lowers it.
+     */
     private long echoedRound;
+
     /** The round that is measured. The next one is measured once the follower has echoed it. */
     private long measuredRound;
 
@@ -37,7 +56,10 @@ final class Progress {
     private long roundTripMillis;
     private long sentMillis;
     private long lastHeardMillis;
+
+    /** In {@link Mode#SNAPSHOT}, the leader keeps all entries after this index, since the follower needs them next. */
     private long snapshotIndex;
+
     /** Whether the follower has installed a snapshot, and has lacked committed entries ever since. */
     private boolean isBehindAfterSnapshot;
 

@@ -22,7 +22,13 @@ final class RaftLog {
     private final LogReader reader;
     private final long maxCachedBytes;
     private final ConfigurationHistory configurations;
+
+    /**
+     * The window ends where the log ends, and holds every entry after {@link #persistedIndex}. An entry is evicted only
+     * when it is both durable and committed.
+     */
     private EntryWindow window;
+
     /** Appends that were handed to the storage and are not yet durable, oldest first. */
     private final Deque<PendingAppend> pendingAppends = new ArrayDeque<>();
     /** Committed entries that were given out and are not yet applied, oldest first. */
@@ -39,13 +45,42 @@ final class RaftLog {
     private long baseTerm;
 
     private long compactBelow;
+
+    /**
+     * This is the term of the last entry, even if only the snapshot still covers it. Elections compare logs by it, so
+     * compaction must not change it.
+     */
     private long lastTerm;
+
     private long lastTimeMillis;
+
+    /** Each append gets the next number. Unlike an index, a number is not used again after a truncation. */
     private long appendSequence;
+
+    /**
+     * The entries after this index have yet to be handed to the storage. It is at least {@link #persistedIndex} and at
+     * most {@link #lastIndex()}.
+     */
     private long handedOutIndex;
+
+    /**
+     * All entries up to this index are durable here, in the log or in a snapshot, and this server counts toward a
+     * commit no further. It decreases only when a leader's entries or snapshot replace uncommitted entries.
+     */
     private long persistedIndex;
+
+    /**
+     * This index never decreases while the server runs, and lies between {@link #snapshotIndex()} and
+     * {@link #lastIndex()}. It may exceed {@link #persistedIndex}, since a majority need not include this server.
+     */
     private long commitIndex;
+
+    /**
+     * Each entry up to this index was given out to be applied, or is covered by the snapshot. It never decreases and
+     * never exceeds {@link #commitIndex}, so only committed entries are applied, in order and once per run.
+     */
     private long givenOutIndex;
+
     private long givenOutBytes;
 
     RaftLog(LogReader reader, Optional<SnapshotMetadata> latestSnapshot, CoreOptions options) {
@@ -438,6 +473,8 @@ final class RaftLog {
 
     private static final class PendingAppend {
         private final long sequence;
+
+        /** This is lowered when entries are replaced, so that the append never counts for their replacements. */
         private long lastIndex;
 
         PendingAppend(long sequence, long lastIndex) {

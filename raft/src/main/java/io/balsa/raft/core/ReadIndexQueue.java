@@ -19,7 +19,9 @@ final class ReadIndexQueue {
 
     private final ReadPipeline pipeline;
 
+    /** Exactly this many reads have no round yet, and they are the last ones in {@link #waiting}. */
     private int withoutRound;
+
     private boolean hasConfirmed;
 
     ReadIndexQueue(ServerState server) {
@@ -134,7 +136,13 @@ final class ReadIndexQueue {
         /** The follower that asked; null for a read of this server's own clients. */
         private final NodeId follower;
 
+        /** This is assigned once, to a round that began after the read arrived. Until then no echo can reach it. */
         private long round = NO_ROUND;
+
+        /**
+         * This is the commit index at the start of the round, when the leader had already committed an entry of its
+         * term. If the round is confirmed, it covers every write that completed before the read arrived.
+         */
         private long index;
 
         WaitingRead(long requestId, NodeId follower) {

@@ -17,6 +17,7 @@ final class ReplicatedClock {
     /** What the clock showed at {@link #readAtMillis}, which is in {@link ServerState#nowMillis}. */
     private long readingMillis;
 
+    /** Neither this nor {@link #readingMillis} changes while the server leads, so its stamps never decrease. */
     private long readAtMillis;
 
     /** The last entry of the log at that reading. */

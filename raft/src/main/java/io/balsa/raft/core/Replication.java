@@ -35,9 +35,18 @@ final class Replication {
     private boolean hasRemovedServers;
     private long heartbeatSentMillis;
     private long roundBeganMillis;
+
+    /** This counts exactly the uncommitted entries of this term, and none that the leader has inherited. */
     private long uncommittedBytes;
+
     private long appendedBytes;
+
+    /**
+     * The round only grows within a term, and no message carries a round before it has begun. Reads and the lease rely
+     * on that to know that an echo is recent (thesis, section 6.4).
+     */
     private long round;
+
     /** The confirmation round that ends this leader's doubt; 0 if it has no doubt. See {@link #isInDoubt()}. */
     private long doubtedRound;
 

@@ -26,9 +26,21 @@ final class ServerState {
     /** See {@link RaftCore#overlapReads}. */
     boolean overlapsReads = true;
 
+    /** The term never decreases, and no entry of the log has a later one. */
     private long term;
+
+    /**
+     * Once cast, the vote stays until the term ends. With the term, it must be durable before any message that relies
+     * on it is sent (section 5.2).
+     */
     private Optional<NodeId> votedFor;
+
     private Role role = Role.FOLLOWER;
+
+    /**
+     * This names the server itself exactly while it leads. Within a term, the leader may be forgotten, but is never
+     * replaced by another.
+     */
     private Optional<NodeId> leader = Optional.empty();
 
     ServerState(CoreOptions options, HardState hardState, Optional<SnapshotMetadata> snapshot, LogReader reader) {

@@ -5,6 +5,9 @@ import io.balsa.statemachine.proto.ArriveAtBarrier;
 import io.balsa.statemachine.proto.BarrierLeft;
 import io.balsa.statemachine.proto.LeaveBarrier;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.SnapshotArrival;
+import io.balsa.statemachine.proto.SnapshotBarrier;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import java.util.Collection;
 import java.util.List;
 
@@ -150,7 +153,23 @@ final class BarrierTable {
 
     /** Fixes the current barriers for a snapshot. */
     SnapshotSection cut() {
-        return byName.cut((name, barrier) -> List.of(SnapshotRecords.of(barrier)));
+        return byName.cut((name, barrier) -> List.of(recordOf(barrier)));
+    }
+
+    private static SnapshotRecord recordOf(Barrier barrier) {
+        SnapshotBarrier.Builder copy =
+                SnapshotBarrier.newBuilder().setName(barrier.name()).setParties(barrier.parties());
+        barrier.waiting().forEach(arrival -> copy.addWaiting(copyOf(arrival)));
+        barrier.passed().forEach(arrival -> copy.addPassed(copyOf(arrival)));
+        return SnapshotRecord.newBuilder().setBarrier(copy).build();
+    }
+
+    private static SnapshotArrival copyOf(Arrival arrival) {
+        return SnapshotArrival.newBuilder()
+                .setSession(arrival.session().id())
+                .setHolder(arrival.holder())
+                .setGeneration(arrival.generation())
+                .build();
     }
 
     /** All barriers by name; a view. */

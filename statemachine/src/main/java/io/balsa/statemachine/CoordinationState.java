@@ -31,8 +31,15 @@ final class CoordinationState {
         counters = new CounterTable(limits, clock, parkedReads);
         barriers = new BarrierTable(limits, clock, parkedReads);
         access = new AccessTable(limits, clock, deadlines);
-        transactions = new TransactionExecutor(limits, this);
-        groupTransactions = new PartExecutor(limits, this, parkedReads);
+        transactions = new TransactionExecutor(limits, clock, locks, keyValues, counters, services);
+        groupTransactions = new PartExecutor(
+                limits,
+                clock,
+                sessions,
+                access,
+                transactions,
+                new PreparedParts(keyValues, parkedReads),
+                new PartEffects(clock, keyValues, counters, transactions, this::usedFormat));
         expiry = new Expiry(limits, this);
     }
 

@@ -4,6 +4,8 @@ import io.balsa.raft.core.Invariant;
 import io.balsa.statemachine.proto.AddToCounter;
 import io.balsa.statemachine.proto.CounterKind;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.SnapshotCounter;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.UpdateCounter;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +170,17 @@ final class CounterTable {
 
     /** Fixes the current counters for a snapshot. */
     SnapshotSection cut() {
-        return counters.cut((key, counter) -> List.of(SnapshotRecords.of(key, counter)));
+        return counters.cut((key, counter) -> List.of(recordOf(key, counter)));
+    }
+
+    private static SnapshotRecord recordOf(CounterKey key, Counter counter) {
+        return SnapshotRecord.newBuilder()
+                .setCounter(SnapshotCounter.newBuilder()
+                        .setKind(key.kind())
+                        .setName(key.name())
+                        .setValue(counter.value())
+                        .setChangedIndex(counter.changedIndex()))
+                .build();
     }
 
     int size() {

@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
 import io.balsa.statemachine.proto.ServiceEvent;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -212,7 +213,13 @@ final class EventHistory {
     /** Fixes the current events for a snapshot. */
     SnapshotSection cut() {
         return pages.cut(
-                (key, events) -> events.stream().map(SnapshotRecords::of).toList());
+                (key, events) -> events.stream().map(EventHistory::recordOf).toList());
+    }
+
+    static SnapshotRecord recordOf(StoredEvent event) {
+        return SnapshotRecord.newBuilder()
+                .setUnknownFields(StoredEvent.asField(SnapshotRecord.EVENT_FIELD_NUMBER, List.of(event)))
+                .build();
     }
 
     int size() {

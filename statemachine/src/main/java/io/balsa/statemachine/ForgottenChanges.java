@@ -1,5 +1,7 @@
 package io.balsa.statemachine;
 
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Compacted;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,5 +73,12 @@ final class ForgottenChanges {
 
     private static boolean startsWith(byte[] name, byte[] prefix) {
         return name.length >= prefix.length && Arrays.equals(name, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    /** The answer to a query that needs changes which a history has dropped. */
+    static Answer compacted(long firstAvailableIndex) {
+        return Answer.newBuilder()
+                .setCompacted(Compacted.newBuilder().setFirstAvailableIndex(firstAvailableIndex))
+                .build();
     }
 }

@@ -64,7 +64,7 @@ final class KeyQueries {
     }
 
     private Answer compacted() {
-        return QueryExecutor.compacted(history.beginning() + 1);
+        return ForgottenChanges.compacted(history.beginning() + 1);
     }
 
     Answer list(ListKeys query) throws Refused {
@@ -291,7 +291,7 @@ final class KeyQueries {
                 return Optional.of(
                         query.getInChunks()
                                 ? chunk(entryStart, prefix, query, 0)
-                                : QueryExecutor.compacted(revision + 1));
+                                : ForgottenChanges.compacted(revision + 1));
             }
             if (eventsBefore > 0 && (isTooLarge || answer.getEventsCount() > maxEvents)) {
                 while (answer.getEventsCount() > eventsBefore) {
@@ -323,7 +323,7 @@ final class KeyQueries {
             if (isWatched(history.keyAt(position), prefix, query) && matches++ >= offset) {
                 KeyEvent event = event(history.get(position), query.getWithPrevious());
                 bytes += event.getSerializedSize();
-                if (bytes > QueryExecutor.maxChunkBytes(limits) && answer.getEventsCount() > 0) {
+                if (bytes > limits.maxChunkBytes() && answer.getEventsCount() > 0) {
                     break;
                 }
                 answer.addEvents(event);

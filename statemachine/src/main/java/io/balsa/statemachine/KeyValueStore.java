@@ -11,6 +11,7 @@ import io.balsa.statemachine.proto.Lifetime;
 import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.SnapshotKey;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -367,7 +368,23 @@ final class KeyValueStore {
     /** Fixes the current values for a snapshot. */
     SnapshotSection cut() {
         boolean countedAtCut = countsVersions;
-        return table.cut(value -> SnapshotRecords.of(value, versionOf(value, countedAtCut)));
+        return table.cut(value -> recordOf(value, versionOf(value, countedAtCut)));
+    }
+
+    private static SnapshotRecord recordOf(KeyValue value, long version) {
+        SnapshotKey.Builder copy = SnapshotKey.newBuilder()
+                .setKeyBytes(value.keyText())
+                .setValue(value.value())
+                .setRevision(value.revision())
+                .setCreateRevision(value.createRevision())
+                .setVersion(version);
+        if (value instanceof EndingValue ending) {
+            copy.setDeadlineMillis(ending.deadlineMillis());
+            if (ending.session() != null) {
+                copy.setSession(ending.session().id());
+            }
+        }
+        return SnapshotRecord.newBuilder().setKey(copy).build();
     }
 
     /** The value of a key, or null. */

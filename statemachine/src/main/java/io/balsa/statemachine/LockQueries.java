@@ -23,12 +23,14 @@ final class LockQueries {
 
     private final StateMachineLimits limits;
     private final Checks checks;
-    private final CoordinationState state;
+    private final ReplicatedClock clock;
+    private final LockTable locks;
 
-    LockQueries(StateMachineLimits limits, CoordinationState state) {
+    LockQueries(StateMachineLimits limits, ReplicatedClock clock, LockTable locks) {
         this.limits = limits;
         this.checks = new Checks(limits);
-        this.state = state;
+        this.clock = clock;
+        this.locks = locks;
     }
 
     private void checkName(String name) throws Refused {
@@ -38,7 +40,7 @@ final class LockQueries {
     Answer get(GetLock query) throws Refused {
         checkName(query.getName());
         LockState.Builder answer = stateOf(query.getName());
-        NamedLock lock = state.locks().find(query.getName());
+        NamedLock lock = locks.find(query.getName());
         if (lock != null) {
             fill(answer, lock);
             long bytes = addHolders(answer, lock, Integer.MAX_VALUE);
@@ -50,14 +52,14 @@ final class LockQueries {
     private LockState.Builder stateOf(String name) {
         return LockState.newBuilder()
                 .setName(name)
-                .setNowMillis(state.clock().presentMillis())
-                .setIndex(state.clock().index());
+                .setNowMillis(clock.presentMillis())
+                .setIndex(clock.index());
     }
 
     /** Looks only at locks with waiters, and at a limited number of them, since commands wait meanwhile. */
     private Answer longestWaits(String prefix, int limit) {
         LockList.Builder answer = LockList.newBuilder();
-        state.locks().waitedFor().stream()
+        locks.waitedFor().stream()
                 .limit(MAX_COMPARED_LOCKS)
                 .filter(lock -> lock.name().startsWith(prefix))
                 .sorted(Comparator.comparingLong(lock -> lock.firstWaiter().sinceMillis()))
@@ -143,7 +145,7 @@ final class LockQueries {
     Optional<Answer> await(AwaitLock query) throws Refused {
         checkName(query.getName());
         AwaitedLock.Builder answer = AwaitedLock.newBuilder();
-        NamedLock lock = state.locks().find(query.getName());
+        NamedLock lock = locks.find(query.getName());
         if (lock != null && lock.findWaiter(query.getSession(), query.getHolder()) != null) {
             return Optional.empty();
         }
@@ -157,7 +159,7 @@ final class LockQueries {
     /** Empty while the holders are those that the client has seen. */
     Optional<Answer> watch(WatchLock query) throws Refused {
         checkName(query.getName());
-        NamedLock lock = state.locks().find(query.getName());
+        NamedLock lock = locks.find(query.getName());
         if ((lock == null ? 0 : lock.version()) == query.getSeenVersion()) {
             return Optional.empty();
         }
@@ -182,7 +184,7 @@ final class LockQueries {
         String from = goesOn ? query.getAfterName() : query.getPrefix();
         LockList.Builder answer = LockList.newBuilder();
         long bytes = 0;
-        for (NamedLock lock : state.locks().from(from, !goesOn)) {
+        for (NamedLock lock : locks.from(from, !goesOn)) {
             if (!lock.name().startsWith(query.getPrefix())) {
                 break;
             }

@@ -14,11 +14,15 @@ import java.util.Optional;
  */
 final class LockedReads {
     private final StateMachineLimits limits;
-    private final CoordinationState state;
+    private final ReplicatedClock clock;
+    private final KeyValueStore keyValues;
+    private final PreparedParts parts;
 
-    LockedReads(StateMachineLimits limits, CoordinationState state) {
+    LockedReads(StateMachineLimits limits, ReplicatedClock clock, KeyValueStore keyValues, PreparedParts parts) {
         this.limits = limits;
-        this.state = state;
+        this.clock = clock;
+        this.keyValues = keyValues;
+        this.parts = parts;
     }
 
     /**
@@ -27,7 +31,7 @@ final class LockedReads {
      * @throws Refused if it must, and its client wants to know why
      */
     boolean mustWait(Query query) throws Refused {
-        if (!state.parts().mayDelay(query)) {
+        if (!parts.mayDelay(query)) {
             return false;
         }
         Optional<PreparedParts.Lock> lock = lockInTheWayOf(query);
@@ -39,7 +43,6 @@ final class LockedReads {
     }
 
     private Optional<PreparedParts.Lock> lockInTheWayOf(Query query) {
-        PreparedParts parts = state.parts();
         if (query.hasGetCounter()) {
             return parts.writerOf(new CounterKey(
                     query.getGetCounter().getKind(), query.getGetCounter().getName()));
@@ -48,7 +51,7 @@ final class LockedReads {
         if (revision != 0 && !query.getIsSnapshotRead()) {
             return Optional.empty();
         }
-        long preparedBy = revision == 0 ? state.clock().index() : revision;
+        long preparedBy = revision == 0 ? clock.index() : revision;
         if (query.hasGetKey()) {
             return parts.writerOf(query.getGetKey().getKey())
                     .filter(lock -> lock.part().index() <= preparedBy);
@@ -68,7 +71,7 @@ final class LockedReads {
             return span;
         }
         int count = 0;
-        for (KeyValue value : state.keyValues().table().from(span.start(), span.includesStart())) {
+        for (KeyValue value : keyValues.table().from(span.start(), span.includesStart())) {
             if (span.endsBefore(value.key())) {
                 break;
             }
@@ -89,13 +92,13 @@ final class LockedReads {
     /** Confirms the answer to a snapshot read, or withdraws it. If this server no longer knows, the client checks its reads by a command. */
     Answer checked(Query query, Answer answer) {
         long revision = revisionOf(query);
-        CommittedParts committed = state.parts().committed();
+        CommittedParts committed = parts.committed();
         if (!query.getIsSnapshotRead() || revision == 0 || answer.hasCompacted() || !committed.reaches(revision)) {
             return answer;
         }
         KeySpan span = query.hasGetKey() ? KeySpan.ofKey(query.getGetKey().getKey()) : KeySpan.of(query.getListKeys());
-        return committed.haveChanged(span, revision, state.keyValues().table().history())
-                ? QueryExecutor.compacted(state.clock().index())
+        return committed.haveChanged(span, revision, keyValues.table().history())
+                ? ForgottenChanges.compacted(clock.index())
                 : answer.toBuilder().setIsSnapshotRead(true).build();
     }
 }

@@ -6,22 +6,36 @@ import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.UpdateCounter;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * The actions of a prepared part. What they will do is computed when the part is prepared, and nothing can refuse them later: what they name is locked,
  * and the room that they need is kept.
  */
 final class PartEffects {
-    private final CoordinationState state;
+    private final ReplicatedClock clock;
+    private final KeyValueStore keyValues;
+    private final CounterTable counterTable;
+    private final TransactionExecutor transactions;
+    private final IntSupplier usedFormat;
 
-    PartEffects(CoordinationState state) {
-        this.state = state;
+    PartEffects(
+            ReplicatedClock clock,
+            KeyValueStore keyValues,
+            CounterTable counterTable,
+            TransactionExecutor transactions,
+            IntSupplier usedFormat) {
+        this.clock = clock;
+        this.keyValues = keyValues;
+        this.counterTable = counterTable;
+        this.transactions = transactions;
+        this.usedFormat = usedFormat;
     }
 
     /** Checks the conditions and the actions of a part, and computes its result, without an effect. */
     Result preview(Transact part) throws Refused {
         TouchedNames.of(part, new Lasting());
-        return state.transactions().preview(part);
+        return transactions.preview(part);
     }
 
     /** Keeps the room that the actions of a part need. */
@@ -38,30 +52,30 @@ final class PartEffects {
         long keys = 0;
         long bytes = 0;
         for (Put put : puts(part)) {
-            KeyValue present = state.keyValues().find(put.getKey());
+            KeyValue present = keyValues.find(put.getKey());
             keys += present == null ? 1 : 0;
             byte[] key = KeyValueStore.bytesOf(put.getKey());
             bytes += key.length + (long) put.getValue().size();
-            state.keyValues().table().largeValues().count(key, put.getValue().size(), sign);
+            keyValues.table().largeValues().count(key, put.getValue().size(), sign);
         }
-        state.keyValues().reserve(sign * keys, sign * bytes);
+        keyValues.reserve(sign * keys, sign * bytes);
         int counters = 0;
         for (Action action : part.getThenList()) {
             UpdateCounter update = action.getUpdateCounter();
             if (action.hasUpdateCounter()
-                    && state.counters()
+                    && counterTable
                                     .find(new CounterKey(update.getKind(), update.getName()))
                                     .value()
                             == 0) {
                 counters++;
             }
         }
-        state.counters().reserve(sign * counters);
+        counterTable.reserve(sign * counters);
     }
 
     /** Executes the actions of a part after {@link #free}. */
     void execute(Transact part) {
-        state.transactions().finish(part);
+        transactions.finish(part);
     }
 
     private static List<Put> puts(Transact part) {
@@ -78,15 +92,15 @@ final class PartEffects {
     private final class Lasting implements TouchedNames {
         @Override
         public void key(String key, boolean isWritten) throws Refused {
-            if (!(state.keyValues().find(key) instanceof EndingValue value)) {
+            if (!(keyValues.find(key) instanceof EndingValue value)) {
                 return;
             }
-            if (value.session() != null || state.usedFormat() < FormatVersions.EIGHTH) {
+            if (value.session() != null || usedFormat.getAsInt() < FormatVersions.EIGHTH) {
                 throw Refused.invalid(
                         "'" + key
                                 + "' ends by itself; only one of the groups can name such keys in a transaction over several groups");
             }
-            if (value.deadlineMillis() <= state.clock().millis()) {
+            if (value.deadlineMillis() <= clock.millis()) {
                 // Otherwise parts that overlap could keep the value forever.
                 throw Refused.locked(key);
             }

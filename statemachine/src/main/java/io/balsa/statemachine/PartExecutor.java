@@ -12,6 +12,8 @@ import io.balsa.statemachine.proto.ListedTransaction;
 import io.balsa.statemachine.proto.PartList;
 import io.balsa.statemachine.proto.PreparePart;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.SnapshotDecision;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.TransactionId;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +51,10 @@ final class PartExecutor {
     record Decision(TransactionId id, List<String> participants, long index, long sinceMillis, String user) {}
 
     private final StateMachineLimits limits;
-    private final CoordinationState state;
+    private final ReplicatedClock clock;
+    private final SessionTable sessions;
+    private final AccessTable access;
+    private final TransactionExecutor transactions;
     private final PreparedParts parts;
     private final PartEffects effects;
     private final Map<TransactionId, Decision> decisions = new HashMap<>();
@@ -58,11 +63,21 @@ final class PartExecutor {
     private int participantCount;
     private String group = "";
 
-    PartExecutor(StateMachineLimits limits, CoordinationState state, ParkedReads parkedReads) {
+    PartExecutor(
+            StateMachineLimits limits,
+            ReplicatedClock clock,
+            SessionTable sessions,
+            AccessTable access,
+            TransactionExecutor transactions,
+            PreparedParts parts,
+            PartEffects effects) {
         this.limits = limits;
-        this.state = state;
-        parts = new PreparedParts(state.keyValues(), parkedReads);
-        effects = new PartEffects(state);
+        this.clock = clock;
+        this.sessions = sessions;
+        this.access = access;
+        this.transactions = transactions;
+        this.parts = parts;
+        this.effects = effects;
     }
 
     /** The id of this group; empty if it has none yet. */
@@ -91,11 +106,7 @@ final class PartExecutor {
         Result result = effects.preview(request.getPart());
         if (result.getTransacted().getFailedCondition() == 0
                 && result.getTransacted().getFailedAction() == 0) {
-            add(new PreparedParts.Part(
-                    request,
-                    state.clock().index(),
-                    state.clock().millis(),
-                    state.access().ownerOf(command)));
+            add(new PreparedParts.Part(request, clock.index(), clock.millis(), access.ownerOf(command)));
         }
         return result;
     }
@@ -147,14 +158,14 @@ final class PartExecutor {
             for (TransactionId id : ids) {
                 PreparedParts.Part part = parts.find(id);
                 if (part != null) {
-                    state.access().requireOwner(command, part.user());
+                    access.requireOwner(command, part.user());
                 }
             }
         }
         List<Boolean> existed = new ArrayList<>();
         request.getCommittedList().forEach(id -> existed.add(finish(id, true)));
         request.getUndoneList().forEach(id -> existed.add(finish(id, false)));
-        return Results.partsFinished(existed, state.clock().index());
+        return Results.partsFinished(existed, clock.index());
     }
 
     /** Returns whether there was such a part. */
@@ -167,7 +178,7 @@ final class PartExecutor {
         effects.free(part.command().getPart());
         if (isCommitted) {
             effects.execute(part.command().getPart());
-            parts.committed().add(part.index(), state.clock().index());
+            parts.committed().add(part.index(), clock.index());
         }
         return true;
     }
@@ -201,16 +212,16 @@ final class PartExecutor {
         if (decisions.size() >= limits.of(StateLimit.DECISIONS)) {
             throw Refused.limit("too many transactions over several groups are not finished");
         }
-        Result result = state.transactions().execute(Optional.of(session), request.getPart());
+        Result result = transactions.execute(Optional.of(session), request.getPart());
         boolean isCommitted = result.getTransacted().getFailedCondition() == 0
                 && result.getTransacted().getFailedAction() == 0;
         if (isCommitted && request.getParticipantsCount() > 0) {
             add(new Decision(
                     id,
                     List.copyOf(request.getParticipantsList()),
-                    state.clock().index(),
-                    state.clock().millis(),
-                    state.access().ownerOf(command)));
+                    clock.index(),
+                    clock.millis(),
+                    access.ownerOf(command)));
         }
         return result;
     }
@@ -223,10 +234,10 @@ final class PartExecutor {
             return Results.settled(true);
         }
         requireGroup(id.getGroup());
-        LiveSession session = state.sessions().find(id.getSession());
+        LiveSession session = sessions.find(id.getSession());
         if (session != null) {
-            state.access().requireOwner(command, session.owner());
-            state.sessions().undoThrough(session, id.getNumber());
+            access.requireOwner(command, session.owner());
+            sessions.undoThrough(session, id.getNumber());
         }
         return Results.settled(false);
     }
@@ -236,7 +247,7 @@ final class PartExecutor {
         for (TransactionId id : request.getIdsList()) {
             Decision decision = decisions.get(id);
             if (decision != null) {
-                state.access().requireOwner(command, decision.user());
+                access.requireOwner(command, decision.user());
             }
         }
         request.getIdsList().forEach(this::forget);
@@ -268,8 +279,7 @@ final class PartExecutor {
             throw Refused.invalid("the id of a group has 32 hexadecimal digits");
         }
         if (group.isEmpty()) {
-            String unique = request.getId() + " " + state.clock().index() + " "
-                    + state.clock().millis();
+            String unique = request.getId() + " " + clock.index() + " " + clock.millis();
             group = HexFormat.of()
                     .formatHex(sha256(unique.getBytes(StandardCharsets.US_ASCII)))
                     .substring(0, ID_DIGITS);
@@ -305,8 +315,7 @@ final class PartExecutor {
     // ---- lists and snapshots ---------------------------------------------------------------------------------------
 
     PartList list() {
-        PartList.Builder list =
-                PartList.newBuilder().setGroup(group).setNowMillis(state.clock().presentMillis());
+        PartList.Builder list = PartList.newBuilder().setGroup(group).setNowMillis(clock.presentMillis());
         long bytes = 0;
         for (PreparedParts.Part part : parts.all()) {
             ListedTransaction listed = ListedTransaction.newBuilder()
@@ -339,7 +348,18 @@ final class PartExecutor {
 
     /** Fixes the current decisions for a snapshot. */
     SnapshotSection cutDecisions() {
-        return decisionsByIndex.cut((index, decision) -> List.of(SnapshotRecords.of(decision)));
+        return decisionsByIndex.cut((index, decision) -> List.of(recordOf(decision)));
+    }
+
+    private static SnapshotRecord recordOf(Decision decision) {
+        return SnapshotRecord.newBuilder()
+                .setDecision(SnapshotDecision.newBuilder()
+                        .setId(decision.id())
+                        .addAllParticipants(decision.participants())
+                        .setIndex(decision.index())
+                        .setSinceMillis(decision.sinceMillis())
+                        .setUser(decision.user()))
+                .build();
     }
 
     int decisionCount() {

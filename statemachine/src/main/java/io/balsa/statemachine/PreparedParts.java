@@ -4,6 +4,8 @@ import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.statemachine.proto.PreparePart;
 import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.SnapshotPart;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.TransactionId;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,14 +20,6 @@ import java.util.TreeMap;
  * <p>A part locks all of its names at once, or is refused. So it never waits for a name while it holds another one.
  */
 final class PreparedParts {
-    /** The heap of a part without its bytes, and without its names. */
-    private static final int PART_HEAP_BYTES = 600;
-
-    /** The heap of a condition or action with its lock, without its bytes. It is more than the key that it may add at the commit. */
-    private static final int STEP_HEAP_BYTES = 400;
-
-    /** What a part takes for each of its bytes: the message, and its locks. */
-    private static final int HEAP_PER_BYTE = 3;
 
     /**
      * A prepared part.
@@ -40,16 +34,12 @@ final class PreparedParts {
 
         /** The number of conditions and actions. */
         int steps() {
-            return stepsOf(command);
+            return HeapSize.stepsOf(command);
         }
     }
 
     /** A key or counter that a part is about to change. */
     record Lock(String name, Part part) {}
-
-    static int stepsOf(PreparePart command) {
-        return command.getPart().getConditionsCount() + command.getPart().getThenCount();
-    }
 
     private final KeyValueStore keyValues;
     private final ParkedReads parkedReads;
@@ -111,7 +101,17 @@ final class PreparedParts {
 
     /** Fixes the current parts for a snapshot. */
     SnapshotSection cut() {
-        return byIndex.cut((index, part) -> List.of(SnapshotRecords.of(part)));
+        return byIndex.cut((index, part) -> List.of(recordOf(part)));
+    }
+
+    private static SnapshotRecord recordOf(Part part) {
+        return SnapshotRecord.newBuilder()
+                .setPart(SnapshotPart.newBuilder()
+                        .setPart(part.command())
+                        .setIndex(part.index())
+                        .setSinceMillis(part.sinceMillis())
+                        .setUser(part.user()))
+                .build();
     }
 
     CommittedParts committed() {
@@ -127,11 +127,7 @@ final class PreparedParts {
     }
 
     long heapBytes() {
-        return heapBytesOf(parts.size(), steps, bytes);
-    }
-
-    static long heapBytesOf(int count, long steps, long encodedBytes) {
-        return (long) count * PART_HEAP_BYTES + steps * STEP_HEAP_BYTES + encodedBytes * HEAP_PER_BYTE;
+        return HeapSize.ofParts(parts.size(), steps, bytes);
     }
 
     // ---- what the locks hold up ------------------------------------------------------------------------------------

@@ -8,7 +8,6 @@ import io.balsa.statemachine.proto.AwaitLock;
 import io.balsa.statemachine.proto.AwaitedBarrier;
 import io.balsa.statemachine.proto.BarrierState;
 import io.balsa.statemachine.proto.Chunk;
-import io.balsa.statemachine.proto.Compacted;
 import io.balsa.statemachine.proto.CounterState;
 import io.balsa.statemachine.proto.GetBarrier;
 import io.balsa.statemachine.proto.GetCounter;
@@ -30,9 +29,6 @@ final class QueryExecutor {
     /** How long the histories wait for a watch to ask for its next chunk. */
     private static final long CHUNK_TIMEOUT_MILLIS = 10_000;
 
-    /** A chunk is smaller than other responses, since it has no reason to hold up the connection. */
-    private static final int CHUNKS_PER_RESPONSE = 3;
-
     private final StateMachineLimits limits;
     private final Checks checks;
     private final CoordinationState state;
@@ -45,9 +41,9 @@ final class QueryExecutor {
         this.limits = limits;
         this.checks = new Checks(limits);
         this.state = state;
-        this.locks = new LockQueries(limits, state);
+        this.locks = new LockQueries(limits, state.clock(), state.locks());
         this.keys = new KeyQueries(limits, state.clock(), state.keyValues(), state.clock()::presentMillis);
-        this.lockedReads = new LockedReads(limits, state);
+        this.lockedReads = new LockedReads(limits, state.clock(), state.keyValues(), state.parts());
     }
 
     static Answer refused(Refused refused) {
@@ -115,10 +111,6 @@ final class QueryExecutor {
         } catch (Refused refused) {
             return Optional.of(refused(refused));
         }
-    }
-
-    static long maxChunkBytes(StateMachineLimits limits) {
-        return limits.of(StateLimit.ANSWER_BYTES) / CHUNKS_PER_RESPONSE;
     }
 
     private Answer noteChunk(Answer answer) {
@@ -322,7 +314,7 @@ final class QueryExecutor {
         }
         EventHistory history = state.history();
         if (!history.canResume(query.getName(), query.getAfterIndex())) {
-            return Optional.of(compacted(history.droppedThrough() + 1));
+            return Optional.of(ForgottenChanges.compacted(history.droppedThrough() + 1));
         }
         int maxEvents = query.getMaxEvents() == 0 ? Integer.MAX_VALUE : query.getMaxEvents();
         ServiceEvents.Builder answer =
@@ -335,14 +327,15 @@ final class QueryExecutor {
             bytes += sizeOf(events);
             boolean first = found.isEmpty();
             if (!query.getInChunks() && !events.isEmpty() && index <= history.droppedThrough()) {
-                return Optional.of(compacted(history.droppedThrough() + 1));
+                return Optional.of(ForgottenChanges.compacted(history.droppedThrough() + 1));
             }
             if (query.getSkipEvents() > 0 && index == query.getAfterIndex() + 1) {
                 return Optional.of(chunk(index, events, query.getSkipEvents()));
             }
             if (first && (bytes > limits.of(StateLimit.ANSWER_BYTES) || events.size() > limits.of(StateLimit.EVENTS))) {
                 // An older client must read the list instead.
-                return Optional.of(query.getInChunks() ? chunk(index, events, 0) : compacted(index + 1));
+                return Optional.of(
+                        query.getInChunks() ? chunk(index, events, 0) : ForgottenChanges.compacted(index + 1));
             }
             if (!first && (found.size() + events.size() > maxEvents || bytes > limits.of(StateLimit.ANSWER_BYTES))) {
                 answer.setThroughIndex(index - 1);
@@ -364,7 +357,7 @@ final class QueryExecutor {
         long bytes = 0;
         for (; end < ofEntry.size(); end++) {
             bytes += ofEntry.get(end).encoded().size();
-            if (bytes > maxChunkBytes(limits) && end > start) {
+            if (bytes > limits.maxChunkBytes() && end > start) {
                 break;
             }
         }
@@ -390,12 +383,6 @@ final class QueryExecutor {
             bytes += event.encoded().size();
         }
         return bytes;
-    }
-
-    static Answer compacted(long firstAvailableIndex) {
-        return Answer.newBuilder()
-                .setCompacted(Compacted.newBuilder().setFirstAvailableIndex(firstAvailableIndex))
-                .build();
     }
 
     private Answer counter(GetCounter query) throws Refused {

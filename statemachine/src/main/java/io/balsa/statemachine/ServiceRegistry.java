@@ -22,18 +22,6 @@ final class ServiceRegistry {
     /** The metadata key of the health check that an instance asks for. */
     private static final String CHECK = "check";
 
-    /** The heap of an instance without the bytes of its texts. */
-    private static final int INSTANCE_HEAP_BYTES = 400;
-
-    /** The heap of the map of an instance that has metadata, without its entries. */
-    private static final int METADATA_MAP_HEAP_BYTES = 300;
-
-    /** The heap of a metadata entry without the bytes of its texts. */
-    private static final int METADATA_HEAP_BYTES = 160;
-
-    /** The heap of the reason of a failing check, without its characters. */
-    private static final int REASON_HEAP_BYTES = 48;
-
     private final StateMachineLimits limits;
     private final Checks checks;
     private final ReplicatedClock clock;
@@ -239,7 +227,7 @@ final class ServiceRegistry {
     /** Called for each version of an instance that enters (1) or leaves (-1) the table, so health checkers also see a check disappear. */
     private void account(RegisteredService registered, long sign) {
         bytes += sign * registered.getInstance().getSerializedSize();
-        heapBytes += sign * heapBytesOf(registered);
+        heapBytes += sign * HeapSize.of(registered);
         if (registered.getIsFailingCheck() || registered.getInstance().containsMetadata(CHECK)) {
             parkedReads.wake(new ParkedReads.CheckedTopic());
         }
@@ -299,17 +287,6 @@ final class ServiceRegistry {
 
     long heapBytes() {
         return heapBytes;
-    }
-
-    static long heapBytesOf(RegisteredService registered) {
-        ServiceInstance instance = registered.getInstance();
-        return INSTANCE_HEAP_BYTES
-                + (instance.getMetadataCount() == 0 ? 0 : METADATA_MAP_HEAP_BYTES)
-                + (long) instance.getMetadataCount() * METADATA_HEAP_BYTES
-                + instance.getSerializedSize()
-                + (registered.getCheckReason().isEmpty()
-                        ? 0
-                        : REASON_HEAP_BYTES + 2L * registered.getCheckReason().length());
     }
 
     private static ServiceKey keyOf(ServiceInstance instance) {

@@ -1,10 +1,14 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.sessions.ByteBudget;
 import io.balsa.statemachine.proto.OpenSession;
+import io.balsa.statemachine.proto.SnapshotRecord;
+import io.balsa.statemachine.proto.SnapshotResult;
+import io.balsa.statemachine.proto.SnapshotSession;
 import java.util.Collection;
 import java.util.List;
 
@@ -241,7 +245,29 @@ final class SessionTable {
 
     /** Fixes the current sessions for a snapshot. */
     SnapshotSection cut() {
-        return byId.cut((id, session) -> List.of(SnapshotRecords.of(session)));
+        return byId.cut((id, session) -> List.of(recordOf(session)));
+    }
+
+    private static SnapshotRecord recordOf(LiveSession session) {
+        SnapshotSession.Builder copy = SnapshotSession.newBuilder()
+                .setId(session.id())
+                .setTtlMillis(session.ttlMillis())
+                .setDeadlineMillis(session.deadlineMillis())
+                .setNonce(session.nonce())
+                .setClientName(session.clientName())
+                .setOwner(session.owner())
+                .setAcknowledged(session.results().acknowledged())
+                .setLastOrdered(session.results().lastOrdered())
+                .setUndoneThrough(session.undoneThrough());
+        // Shared, since copying them would delay the next commands.
+        session.results().forEach((sequence, pieces) -> {
+            ByteString result = ByteString.EMPTY;
+            for (byte[] piece : pieces) {
+                result = result.concat(UnsafeByteOperations.unsafeWrap(piece));
+            }
+            copy.addResults(SnapshotResult.newBuilder().setSequence(sequence).setResult(result));
+        });
+        return SnapshotRecord.newBuilder().setSession(copy).build();
     }
 
     /** All sessions by id; a view. */

@@ -33,13 +33,8 @@ final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Takes the records of a state. */
-    interface Sink {
-        void write(SnapshotRecord record) throws IOException;
-    }
-
     /** Writes a snapshot, one record after the other. */
-    static final class Writer implements Sink {
+    static final class Writer implements SnapshotSection.Sink {
         private final CRC32C checksum = new CRC32C();
         private final DataOutputStream data;
         private final CodedOutputStream coded;

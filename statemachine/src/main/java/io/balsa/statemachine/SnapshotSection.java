@@ -7,11 +7,16 @@ import java.util.function.Predicate;
 
 /** Consecutive records of a snapshot, as they were at its cut. For the thread that writes the snapshot. */
 interface SnapshotSection {
+    /** Takes the records of a state. */
+    interface Sink {
+        void write(SnapshotRecord record) throws IOException;
+    }
+
     /** Whether any record meets a condition. Only before {@link #writeTo}. */
     boolean anyMatch(Predicate<SnapshotRecord> condition);
 
     /** Writes the records, and releases what was retained for them. Only once. */
-    void writeTo(SnapshotCodec.Sink writer) throws IOException;
+    void writeTo(Sink writer) throws IOException;
 
     /** The heap that is in use only because of this section. Callable from any thread. */
     default long retainedBytes() {
@@ -35,7 +40,7 @@ interface SnapshotSection {
             }
 
             @Override
-            public void writeTo(SnapshotCodec.Sink writer) throws IOException {
+            public void writeTo(Sink writer) throws IOException {
                 for (T row : rows) {
                     writer.write(encoder.apply(row));
                 }

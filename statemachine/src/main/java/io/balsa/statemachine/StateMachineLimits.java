@@ -8,6 +8,9 @@ final class StateMachineLimits {
     static final StateMachineLimits DEFAULT = new StateMachineLimits(
             Arrays.stream(StateLimit.values()).mapToLong(StateLimit::value).toArray());
 
+    /** A chunk is smaller than other responses, since it has no reason to hold up the connection. */
+    private static final int CHUNKS_PER_RESPONSE = 3;
+
     /** By ordinal, since each command looks up several. */
     private final long[] values;
 
@@ -18,6 +21,10 @@ final class StateMachineLimits {
     @SuppressWarnings("EnumOrdinal")
     long of(StateLimit limit) {
         return values[limit.ordinal()];
+    }
+
+    long maxChunkBytes() {
+        return of(StateLimit.ANSWER_BYTES) / CHUNKS_PER_RESPONSE;
     }
 
     /** The same limits with another value for one of them. */

@@ -150,7 +150,7 @@ final class StateSnapshot implements StateMachine.Snapshot {
         return copy.build();
     }
 
-    private void writeRecords(SnapshotCodec.Sink writer) throws IOException {
+    private void writeRecords(SnapshotSection.Sink writer) throws IOException {
         writer.write(SnapshotRecord.newBuilder().setHead(head).build());
         for (SnapshotSection section : sections) {
             section.writeTo(writer);

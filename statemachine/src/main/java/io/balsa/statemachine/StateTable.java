@@ -263,7 +263,7 @@ final class StateTable<K, V> {
         }
 
         @Override
-        public void writeTo(SnapshotCodec.Sink writer) throws IOException {
+        public void writeTo(Sink writer) throws IOException {
             Batch<K> batch;
             do {
                 synchronized (lock) {
@@ -340,7 +340,7 @@ final class StateTable<K, V> {
     private static long heapBytesOf(List<SnapshotRecord> records) {
         long bytes = PRE_IMAGE_HEAP_BYTES;
         for (SnapshotRecord record : records) {
-            bytes += SnapshotRecords.heapBytesOf(record);
+            bytes += HeapSize.of(record);
         }
         return bytes;
     }

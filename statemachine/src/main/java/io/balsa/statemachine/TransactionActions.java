@@ -24,7 +24,11 @@ import java.util.Map;
 final class TransactionActions {
     private final StateMachineLimits limits;
     private final Checks checks;
-    private final CoordinationState state;
+    private final ReplicatedClock clock;
+    private final KeyValueStore keyValues;
+    private final CounterTable counterTable;
+    private final LockTable locks;
+    private final ServiceRegistry services;
     private final KeyQueries keyQueries;
 
     /** What an action changes. */
@@ -38,11 +42,21 @@ final class TransactionActions {
         }
     }
 
-    TransactionActions(StateMachineLimits limits, CoordinationState state) {
+    TransactionActions(
+            StateMachineLimits limits,
+            ReplicatedClock clock,
+            KeyValueStore keyValues,
+            CounterTable counterTable,
+            LockTable locks,
+            ServiceRegistry services) {
         this.limits = limits;
         this.checks = new Checks(limits);
-        this.state = state;
-        keyQueries = new KeyQueries(limits, state.clock(), state.keyValues(), state.clock()::millis);
+        this.clock = clock;
+        this.keyValues = keyValues;
+        this.counterTable = counterTable;
+        this.locks = locks;
+        this.services = services;
+        keyQueries = new KeyQueries(limits, clock, keyValues, clock::millis);
     }
 
     // ---- checks without an effect ----------------------------------------------------------------------------------
@@ -70,29 +84,29 @@ final class TransactionActions {
                 case PUT -> puts.add(action.getPut());
                 case DELETE -> deletes.add(action.getDelete());
                 case UPDATE_COUNTER -> {
-                    isPossible = state.counters().canUpdate(action.getUpdateCounter(), counters);
+                    isPossible = counterTable.canUpdate(action.getUpdateCounter(), counters);
                     counters++;
                 }
                 case ACQUIRE_LOCK -> {
                     AcquireLock acquire = action.getAcquireLock();
-                    isPossible = state.locks().canAcquire(required(session), acquire, acquired);
+                    isPossible = locks.canAcquire(required(session), acquire, acquired);
                     acquired++;
                 }
-                case RELEASE_LOCK -> isPossible = state.locks().canRelease(session, action.getReleaseLock());
+                case RELEASE_LOCK -> isPossible = locks.canRelease(session, action.getReleaseLock());
                 case REGISTER_SERVICE -> {
                     RegisterService register = action.getRegisterService();
-                    isPossible = state.services().canRegister(required(session), register, registered, registeredBytes);
+                    isPossible = services.canRegister(required(session), register, registered, registeredBytes);
                     registered++;
                     registeredBytes += register.getInstance().getSerializedSize();
                 }
-                case DEREGISTER_SERVICE -> state.services().check(action.getDeregisterService());
+                case DEREGISTER_SERVICE -> services.check(action.getDeregisterService());
                 case GET_KEY, GET_COUNTER, ACTION_NOT_SET -> {}
             }
             if (!isPossible && impossible == 0) {
                 impossible = i + 1;
             }
         }
-        state.keyValues().check(puts, deletes, session);
+        keyValues.check(puts, deletes, session);
         return impossible;
     }
 
@@ -153,15 +167,13 @@ final class TransactionActions {
                 }
                 // It may be read before or after its change.
                 Action change = changes.getOrDefault(new Target(Target.Kind.KEY, key, ""), action);
-                KeyValue present = state.keyValues().find(key);
+                KeyValue present = keyValues.find(key);
                 bytes += Math.max(
                         present == null ? 0 : present.valueSize(),
                         change.getPut().getValue().size());
             } else if (action.hasGetCounter()) {
-                state.counters()
-                        .checked(
-                                action.getGetCounter().getKind(),
-                                action.getGetCounter().getName());
+                counterTable.checked(
+                        action.getGetCounter().getKind(), action.getGetCounter().getName());
             }
         }
         if (bytes > limits.of(StateLimit.TRANSACTION_BYTES)) {
@@ -195,11 +207,11 @@ final class TransactionActions {
         for (Action action : actions) {
             results.add(
                     switch (action.getActionCase()) {
-                        case PUT -> done(Results.written(state.clock().index()));
+                        case PUT -> done(Results.written(clock.index()));
                         case DELETE ->
                             done(Results.deleted(
-                                    state.keyValues().find(action.getDelete().getKey()) != null));
-                        case UPDATE_COUNTER -> done(state.counters().preview(action.getUpdateCounter()));
+                                    keyValues.find(action.getDelete().getKey()) != null));
+                        case UPDATE_COUNTER -> done(counterTable.preview(action.getUpdateCounter()));
                         default -> execute(action, null);
                     });
         }
@@ -208,23 +220,21 @@ final class TransactionActions {
 
     private ActionResult execute(Action action, LiveSession session) throws Refused {
         return switch (action.getActionCase()) {
-            case PUT -> done(state.keyValues().putChecked(action.getPut(), session));
-            case DELETE -> done(state.keyValues().delete(action.getDelete()));
-            case UPDATE_COUNTER -> done(state.counters().updateChecked(action.getUpdateCounter()));
-            case ACQUIRE_LOCK -> done(state.locks().acquireChecked(session, action.getAcquireLock()));
-            case RELEASE_LOCK -> done(state.locks().release(session, action.getReleaseLock()));
-            case REGISTER_SERVICE -> done(state.services().register(session, action.getRegisterService()));
-            case DEREGISTER_SERVICE -> done(state.services().deregister(action.getDeregisterService()));
+            case PUT -> done(keyValues.putChecked(action.getPut(), session));
+            case DELETE -> done(keyValues.delete(action.getDelete()));
+            case UPDATE_COUNTER -> done(counterTable.updateChecked(action.getUpdateCounter()));
+            case ACQUIRE_LOCK -> done(locks.acquireChecked(session, action.getAcquireLock()));
+            case RELEASE_LOCK -> done(locks.release(session, action.getReleaseLock()));
+            case REGISTER_SERVICE -> done(services.register(session, action.getRegisterService()));
+            case DEREGISTER_SERVICE -> done(services.deregister(action.getDeregisterService()));
             case GET_KEY ->
                 ActionResult.newBuilder()
                         .setKeyState(keyQueries.stateOf(
-                                state.keyValues().find(action.getGetKey().getKey())))
+                                keyValues.find(action.getGetKey().getKey())))
                         .build();
             case GET_COUNTER -> {
-                Counter counter = state.counters()
-                        .find(new CounterKey(
-                                action.getGetCounter().getKind(),
-                                action.getGetCounter().getName()));
+                Counter counter = counterTable.find(new CounterKey(
+                        action.getGetCounter().getKind(), action.getGetCounter().getName()));
                 yield ActionResult.newBuilder()
                         .setCounterState(CounterState.newBuilder()
                                 .setValue(counter.value())

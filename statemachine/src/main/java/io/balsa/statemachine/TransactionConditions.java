@@ -13,12 +13,23 @@ import java.util.List;
 final class TransactionConditions {
     private final StateMachineLimits limits;
     private final Checks checks;
-    private final CoordinationState state;
+    private final KeyValueStore keyValues;
+    private final CounterTable counters;
+    private final LockTable locks;
+    private final ServiceRegistry services;
 
-    TransactionConditions(StateMachineLimits limits, CoordinationState state) {
+    TransactionConditions(
+            StateMachineLimits limits,
+            KeyValueStore keyValues,
+            CounterTable counters,
+            LockTable locks,
+            ServiceRegistry services) {
         this.limits = limits;
         this.checks = new Checks(limits);
-        this.state = state;
+        this.keyValues = keyValues;
+        this.counters = counters;
+        this.locks = locks;
+        this.services = services;
     }
 
     /**
@@ -69,7 +80,7 @@ final class TransactionConditions {
 
     private boolean holds(KeyCondition condition) throws Refused {
         checks.name("the key", condition.getKey());
-        KeyValue present = state.keyValues().find(condition.getKey());
+        KeyValue present = keyValues.find(condition.getKey());
         return switch (condition.getExpectedCase()) {
             case EXISTS -> condition.getExists() == (present != null);
             case REVISION -> present != null && present.revision() == condition.getRevision();
@@ -77,7 +88,7 @@ final class TransactionConditions {
                 if (condition.getVersion() == 0) {
                     throw Refused.invalid("versions begin with 1");
                 }
-                yield present != null && state.keyValues().versionOf(present) == condition.getVersion();
+                yield present != null && keyValues.versionOf(present) == condition.getVersion();
             }
             case VALUE -> present != null && present.value().equals(condition.getValue());
             case EXPECTED_NOT_SET -> throw nothingExpected();
@@ -88,7 +99,7 @@ final class TransactionConditions {
         checks.nameOrEmpty("the prefix", condition.getPrefix());
         byte[] prefix = KeyValueStore.bytesOf(condition.getPrefix());
         long count = 0;
-        for (KeyValue value : state.keyValues().table().from(prefix, true)) {
+        for (KeyValue value : keyValues.table().from(prefix, true)) {
             if (!value.beginsWith(prefix)) {
                 break;
             }
@@ -107,17 +118,16 @@ final class TransactionConditions {
                 if (!condition.getFree()) {
                     throw Refused.invalid("free is only ever true");
                 }
-                yield state.locks().find(condition.getName()) == null;
+                yield locks.find(condition.getName()) == null;
             }
             case HELD_BY -> {
                 LockCondition.Holder holder = condition.getHeldBy();
-                yield state.locks()
-                                .find(
-                                        condition.getName(),
-                                        session,
-                                        holder.getSession(),
-                                        holder.getHolder(),
-                                        holder.getToken())
+                yield locks.find(
+                                condition.getName(),
+                                session,
+                                holder.getSession(),
+                                holder.getHolder(),
+                                holder.getToken())
                         != null;
             }
             case EXPECTED_NOT_SET -> throw nothingExpected();
@@ -125,8 +135,7 @@ final class TransactionConditions {
     }
 
     private boolean holds(CounterCondition condition) throws Refused {
-        long value = state.counters()
-                .find(state.counters().checked(condition.getKind(), condition.getName()))
+        long value = counters.find(counters.checked(condition.getKind(), condition.getName()))
                 .value();
         return switch (condition.getExpectedCase()) {
             case VALUE -> value == condition.getValue();
@@ -138,8 +147,7 @@ final class TransactionConditions {
     private boolean holds(ServiceCondition condition) throws Refused {
         checks.name("the service's name", condition.getName());
         checks.name("the instance's id", condition.getId());
-        RegisteredService present = state.services()
-                .find(new ServiceKey(condition.getName(), condition.getId()))
+        RegisteredService present = services.find(new ServiceKey(condition.getName(), condition.getId()))
                 .orElse(null);
         return switch (condition.getExpectedCase()) {
             case EXISTS -> condition.getExists() == (present != null);

@@ -10,15 +10,23 @@ import java.util.Optional;
 /** Executes transactions: all of their actions, or none. */
 final class TransactionExecutor {
     private final StateMachineLimits limits;
-    private final CoordinationState state;
+    private final ReplicatedClock clock;
+    private final LockTable locks;
     private final TransactionConditions conditions;
     private final TransactionActions actions;
 
-    TransactionExecutor(StateMachineLimits limits, CoordinationState state) {
+    TransactionExecutor(
+            StateMachineLimits limits,
+            ReplicatedClock clock,
+            LockTable locks,
+            KeyValueStore keyValues,
+            CounterTable counters,
+            ServiceRegistry services) {
         this.limits = limits;
-        this.state = state;
-        this.conditions = new TransactionConditions(limits, state);
-        this.actions = new TransactionActions(limits, state);
+        this.clock = clock;
+        this.locks = locks;
+        this.conditions = new TransactionConditions(limits, keyValues, counters, locks, services);
+        this.actions = new TransactionActions(limits, clock, keyValues, counters, locks, services);
     }
 
     /** @param session of the command; empty if it belongs to none */
@@ -26,12 +34,12 @@ final class TransactionExecutor {
         check(command);
         LiveSession own = session.orElse(null);
         // A holder may have expired at the time of this entry. Then the lock belongs to its waiters already.
-        state.locks().grantFreed();
+        locks.grantFreed();
         int failedCondition = conditions.firstFailed(command.getConditionsList(), own);
         List<Action> chosen = failedCondition == 0 ? command.getThenList() : command.getOtherwiseList();
         int failedAction = actions.firstImpossible(chosen, own);
         Transacted.Builder result = Transacted.newBuilder()
-                .setRevision(state.clock().index())
+                .setRevision(clock.index())
                 .setFailedCondition(failedCondition)
                 .setFailedAction(failedAction);
         if (failedAction == 0) {
@@ -50,7 +58,7 @@ final class TransactionExecutor {
         int failedCondition = conditions.firstFailed(part.getConditionsList(), null);
         int failedAction = failedCondition == 0 ? actions.firstImpossible(part.getThenList(), null) : 0;
         Transacted.Builder result = Transacted.newBuilder()
-                .setRevision(state.clock().index())
+                .setRevision(clock.index())
                 .setFailedCondition(failedCondition)
                 .setFailedAction(failedAction);
         if (failedCondition == 0 && failedAction == 0) {

@@ -34,7 +34,7 @@ class EventHistoryTest {
         for (long index = 1; index < 5_000; index += random.nextInt(20) == 0 ? 40 : 1) {
             List<SnapshotRecord> atCut = model.stream()
                     .flatMap(List::stream)
-                    .map(SnapshotRecords::of)
+                    .map(EventHistory::recordOf)
                     .toList();
             SnapshotSection cut = history.cut();
             List<StoredEvent> entry = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.balsa.simulation;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.RaftOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.stream.IntStream;
 
 /** The machines of one run, the network between them, and the checkers. */
 final class Cluster {
+    private static final int HEARTBEATS_PER_TIMEOUT = 5;
+
     private final World world;
     private final SimulationOptions options;
     private final FaultPlan plan;
@@ -165,6 +168,14 @@ final class Cluster {
     }
 
     RaftOptions raftOptions(long seed, Duration electionTimeout) {
-        return options.raftOptions(seed, plan, electionTimeout);
+        return RaftOptions.builder()
+                .heartbeatInterval(electionTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT))
+                .electionTimeout(electionTimeout)
+                .inboxCapacity(256)
+                .compaction(new CompactionPolicy(64L << 20, plan.snapshotEveryEntries(), plan.keptEntries()))
+                .maxSnapshotBytesPerSecond(plan.snapshotBytesPerSecond())
+                .snapshotTimeout(Duration.ofSeconds(3))
+                .seed(seed)
+                .build();
     }
 }

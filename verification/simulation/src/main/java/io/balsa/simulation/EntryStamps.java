@@ -2,7 +2,6 @@ package io.balsa.simulation;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.simulation.Ledger.Position;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Locale;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * @param contains whether a key is one of them
  */
 record KeySelection(KeyRange range, Predicate<String> contains) {
-    private static final List<String> PREFIXES = List.of("", "k", TransactingClient.PREFIX, KeyTimelines.ENDING);
+    private static final List<String> PREFIXES = List.of("", "k", KeyTimelines.TRANSACTED, KeyTimelines.ENDING);
 
     static KeySelection draw(SplittableRandom random) {
         String prefix = PREFIXES.get(random.nextInt(PREFIXES.size()));

@@ -39,6 +39,9 @@ final class KeyTimelines {
     /** What the keys whose values may end by themselves begin with. */
     static final String ENDING = "e/";
 
+    /** The prefix of the keys that transactions use. */
+    static final String TRANSACTED = "t/";
+
     private static final long NEVER = Long.MAX_VALUE;
     private static final Value NONE = new Value("", ABSENT, NEVER, 0);
 

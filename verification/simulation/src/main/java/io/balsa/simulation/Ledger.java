@@ -32,13 +32,6 @@ final class Ledger {
     /** The states of the servers are compared each time after this many entries. */
     private static final long HASH_EVERY = 32;
 
-    /** Identifies an entry, and all entries before it. */
-    record Position(long index, long term) {
-        static Position of(LogEntry entry) {
-            return new Position(entry.index(), entry.term());
-        }
-    }
-
     private record Written(LogEntry entry, long previousTerm) {}
 
     private record Committed(LogEntry entry, long byTerm) {}

@@ -4,7 +4,6 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
-import io.balsa.simulation.Ledger.Position;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

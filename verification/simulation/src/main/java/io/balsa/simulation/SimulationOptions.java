@@ -1,7 +1,5 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.CoordinationStateMachine;
 import java.time.Duration;
@@ -36,7 +34,6 @@ public record SimulationOptions(
         Duration progressBound,
         int tailLines) {
     private static final int MOST_NODES = 9;
-    private static final int HEARTBEATS_PER_TIMEOUT = 5;
     private static final long MIN_VARIED_SECONDS = 5;
     private static final int VARIED_DOUBLINGS = 5;
     private static final List<Integer> VARIED_NODES = List.of(1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7);
@@ -85,18 +82,6 @@ public record SimulationOptions(
             mix = Set.copyOf(shuffled.subList(0, Math.min(shuffled.size(), random.nextInt(2, MAX_FEW_FAULTS + 1))));
         }
         return new SimulationOptions(stateMachine, workload, mix, servers, duration, progressBound, tailLines);
-    }
-
-    RaftOptions raftOptions(long seed, FaultPlan plan, Duration electionTimeout) {
-        return RaftOptions.builder()
-                .heartbeatInterval(electionTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT))
-                .electionTimeout(electionTimeout)
-                .inboxCapacity(256)
-                .compaction(new CompactionPolicy(64L << 20, plan.snapshotEveryEntries(), plan.keptEntries()))
-                .maxSnapshotBytesPerSecond(plan.snapshotBytesPerSecond())
-                .snapshotTimeout(Duration.ofSeconds(3))
-                .seed(seed)
-                .build();
     }
 
     /** The settings of a simulation. */

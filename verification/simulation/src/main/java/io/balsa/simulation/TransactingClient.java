@@ -31,8 +31,6 @@ import java.util.function.Function;
  * Records them and some single reads and writes, so that the whole history can be checked.
  */
 final class TransactingClient extends ClientActivity {
-    /** What its keys begin with. */
-    static final String PREFIX = "t/";
 
     private static final String COUNTER = "t";
     private static final List<String> KEYS = List.of("t/a", "t/b", "t/c");
@@ -204,12 +202,12 @@ final class TransactingClient extends ClientActivity {
         Function<TransactionView, CompletableFuture<Boolean>> function = view -> {
             answers.clear();
             CompletableFuture<Object> answer = kind == 0
-                    ? view.listAsync(PREFIX).thenApply(this::listed)
+                    ? view.listAsync(KeyTimelines.TRANSACTED).thenApply(this::listed)
                     : view.getAsync(read).thenApply(found -> told(read, found));
             return answer.thenApply(found -> {
                 answers.add(found);
                 List<Object> actions = new ArrayList<>();
-                actions.add(kind == 0 ? List.of("list", PREFIX) : List.of("get", read));
+                actions.add(kind == 0 ? List.of("list", KeyTimelines.TRANSACTED) : List.of("get", read));
                 if (kind < 3) {
                     String value = newValue();
                     view.put(write, value);

@@ -82,7 +82,7 @@ final class HealthView implements HostMonitor.Member {
     /** The only group of a host is always followed, so that it logs each lost leadership. */
     @Override
     public boolean needsAttention() {
-        RaftDriver.Observed now = driver.observed();
+        Observed now = driver.observed();
         return group().isEmpty()
                 || ((now.role() == Role.LEADER || now.leader().isEmpty())
                         && node.exclusion().isEmpty()
@@ -95,7 +95,7 @@ final class HealthView implements HostMonitor.Member {
     }
 
     private boolean isInFullContact() {
-        RaftDriver.Observed now = driver.observed();
+        Observed now = driver.observed();
         return now.leader().isPresent()
                 && contacts.heard().containsAll(now.configuration().allVoters())
                 && contacts.heard().containsAll(now.configuration().learners())

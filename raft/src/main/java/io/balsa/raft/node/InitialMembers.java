@@ -31,12 +31,18 @@ final class InitialMembers {
     private final Set<NodeId> accepted;
 
     /** @param accepted servers whose data directories this one has accepted, also in earlier runs */
-    InitialMembers(NodeDescription node, Set<NodeId> accepted) {
-        this.self = node.id;
-        this.listed = node.configuration;
-        this.storage = node.hardStates;
-        this.known = node.knownMembers;
-        this.absent = node.absentFounders;
+    InitialMembers(
+            NodeId self,
+            Configuration listed,
+            HardStateStorage storage,
+            KnownMembers known,
+            Set<NodeId> absent,
+            Set<NodeId> accepted) {
+        this.self = self;
+        this.listed = listed;
+        this.storage = storage;
+        this.known = known;
+        this.absent = absent;
         this.accepted = accepted;
     }
 

@@ -22,14 +22,14 @@ final class MissingMembers {
     private final NodeId self;
     private final Transport transport;
     private final MembershipWatch membership;
-    private final Supplier<RaftDriver.Observed> observed;
+    private final Supplier<Observed> observed;
     private final MemberCommands commands;
 
     MissingMembers(
             NodeId self,
             Transport transport,
             MembershipWatch membership,
-            Supplier<RaftDriver.Observed> observed,
+            Supplier<Observed> observed,
             MemberCommands commands) {
         this.self = self;
         this.transport = transport;
@@ -40,7 +40,7 @@ final class MissingMembers {
 
     /** One or more sentences, without the last full stop. */
     String describe() {
-        RaftDriver.Observed now = observed.get();
+        Observed now = observed.get();
         Configuration members = now.configuration();
         if (members.isEmpty() && self.isOnNewDisk()) {
             return "it has lost its data, and waits to be let back in: " + commands.restore(self);

@@ -165,7 +165,7 @@ final class NodeHealth {
     /** Why the node is not ready, if the reason is in the node itself. */
     Optional<String> obstacle() {
         Optional<String> problem = vitals.lagProblem().map(Health.Finding::detail);
-        RaftDriver.Observed now = driver.observed();
+        Observed now = driver.observed();
         long known = Math.max(now.commitIndex(), driver.health().leaderAppliedIndex());
         long applied = parts.applier().lastApplied();
         if (problem.isPresent() || now.leader().isEmpty() || applied >= known) {

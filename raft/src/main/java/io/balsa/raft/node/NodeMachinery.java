@@ -179,7 +179,16 @@ final class NodeMachinery {
                 admission::confirm,
                 health::divergence);
         membership.observe(driver.observed().configuration(), false);
-        rivals = new Rivals(node, hosting.groupName(), driver::observed, membership);
+        rivals = new Rivals(
+                node.id,
+                node.clusterId,
+                node.configuration,
+                node.transport,
+                node.clock,
+                node.memberCommands,
+                hosting.groupName(),
+                driver::observed,
+                membership);
         if (rivals.prepare()) {
             tasks.add(slot("rivals", TaskKind.DRIVER), slot -> rivals);
         }
@@ -276,7 +285,8 @@ final class NodeMachinery {
     private Configuration initialMembers() {
         Set<NodeId> accepted =
                 node.transport.identification().map(Identification::accepted).orElse(Set.of());
-        InitialMembers initial = new InitialMembers(node, accepted);
+        InitialMembers initial = new InitialMembers(
+                node.id, node.configuration, node.hardStates, node.knownMembers, node.absentFounders, accepted);
         return restored.isPresent() || !node.log.configurations().isEmpty()
                 ? initial.ofLogWithMembers()
                 : initial.ofLogWithoutMembers(node.log.lastIndex() > 0 || hasTerm());

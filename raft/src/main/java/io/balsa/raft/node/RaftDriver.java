@@ -32,30 +32,6 @@ import java.util.function.Supplier;
  * resulting {@link Ready} in the order that it demands. It sleeps until something arrives or a timeout of the core is due.
  */
 final class RaftDriver implements Task {
-    /** The state of the core after a turn, for other threads. */
-    record Observed(
-            Role role,
-            long term,
-            Optional<NodeId> leader,
-            Configuration configuration,
-            long commitIndex,
-            long snapshotIndex,
-            long firstIndex,
-            long lastIndex,
-            boolean removed) {
-        Observed withoutLeader() {
-            return new Observed(
-                    Role.FOLLOWER,
-                    term,
-                    Optional.empty(),
-                    configuration,
-                    commitIndex,
-                    snapshotIndex,
-                    firstIndex,
-                    lastIndex,
-                    removed);
-        }
-    }
 
     private static final int MAX_EVENTS_PER_TURN = 1024;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);

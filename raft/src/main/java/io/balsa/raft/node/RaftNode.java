@@ -244,7 +244,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
      * meanwhile refuses it too ({@link AdminRequest#isCheckedIn}).
      */
     private CompletableFuture<ClientResponse> administer(ClientRequest request) {
-        RaftDriver.Observed observed = driver.observed();
+        Observed observed = driver.observed();
         if (observed.role() != Role.LEADER) {
             return machinery.admission.admit(request);
         }
@@ -439,7 +439,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
 
     /** The status of this node. A node that has stopped is a follower without a leader. */
     public NodeStatus status() {
-        RaftDriver.Observed observed = driver.observed();
+        Observed observed = driver.observed();
         boolean stopped = life.hasStopped();
         return new NodeStatus(
                         description.clusterId,

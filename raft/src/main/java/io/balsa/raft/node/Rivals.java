@@ -8,7 +8,10 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.Task;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -54,9 +57,14 @@ final class Rivals implements Task {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long EXPIRY_NANOS = 3 * PERIOD_NANOS;
 
-    private final NodeDescription node;
+    private final NodeId self;
+    private final String clusterId;
+    private final Configuration listed;
+    private final Transport transport;
+    private final Clock clock;
+    private final MemberCommands memberCommands;
     private final String group;
-    private final Supplier<RaftDriver.Observed> state;
+    private final Supplier<Observed> state;
     private final MembershipWatch membership;
     private final Set<NodeId> peers = new ConcurrentSkipListSet<>();
 
@@ -74,8 +82,22 @@ final class Rivals implements Task {
     private long nextNanos;
 
     /** @param group empty unless the server is one of many groups of a host */
-    Rivals(NodeDescription node, String group, Supplier<RaftDriver.Observed> state, MembershipWatch membership) {
-        this.node = node;
+    Rivals(
+            NodeId self,
+            String clusterId,
+            Configuration listed,
+            Transport transport,
+            Clock clock,
+            MemberCommands memberCommands,
+            String group,
+            Supplier<Observed> state,
+            MembershipWatch membership) {
+        this.self = self;
+        this.clusterId = clusterId;
+        this.listed = listed;
+        this.transport = transport;
+        this.clock = clock;
+        this.memberCommands = memberCommands;
         this.group = group;
         this.state = state;
         this.membership = membership;
@@ -90,21 +112,21 @@ final class Rivals implements Task {
         if (!isOnlyVoter(state.get()) || state.get().lastIndex() < MIN_RESTORED_INDEX) {
             return false;
         }
-        peers.addAll(node.configuration.members());
-        peers.remove(node.id);
+        peers.addAll(listed.members());
+        peers.remove(self);
         awaited.addAll(peers);
         publish();
         return true;
     }
 
-    private boolean isOnlyVoter(RaftDriver.Observed own) {
+    private boolean isOnlyVoter(Observed own) {
         Configuration members = own.configuration();
-        return members.voters().size() == 1 && !members.isJoint() && members.isVoter(node.id) && own.lastIndex() > 0;
+        return members.voters().size() == 1 && !members.isJoint() && members.isVoter(self) && own.lastIndex() > 0;
     }
 
     /** Whether a message may reach the core. */
     boolean admits(Message message) {
-        RaftDriver.Observed own = state.get();
+        Observed own = state.get();
         boolean isOfLeader = message instanceof Message.AppendEntries || message instanceof Message.InstallSnapshot;
         if (isOfOtherGeneration(message, own)) {
             if (isOfLeader) {
@@ -126,7 +148,7 @@ final class Rivals implements Task {
      * A rival never catches up, so it never becomes a voter: a member that was away for any number of terms learns the current one from its
      * voters. A log with at most one entry holds no command: its server joins, or waits for a restored state.
      */
-    private static boolean isOfOtherGeneration(Message message, RaftDriver.Observed own) {
+    private static boolean isOfOtherGeneration(Message message, Observed own) {
         return Math.abs(message.term() - own.term()) > MAX_MISSED_TERMS
                 && Math.max(message.term(), own.term()) >= MIN_RESTORED_TERM
                 && !own.configuration().isVoter(message.from())
@@ -138,7 +160,7 @@ final class Rivals implements Task {
         if (request instanceof ClientRequest.ChangeMembership change
                 && change.change() instanceof MembershipChange.AddLearner add
                 && heardNanos.containsKey(add.id())
-                && node.clock.nanoTime() - heardNanos.get(add.id()) < EXPIRY_NANOS) {
+                && clock.nanoTime() - heardNanos.get(add.id()) < EXPIRY_NANOS) {
             return Optional.of(new ClientResponse.Refused(
                     false,
                     "node " + add.id() + " has another history of " + subject()
@@ -168,16 +190,16 @@ final class Rivals implements Task {
      * A promotion counts only after the joint configuration, which may still be overwritten.
      */
     private boolean votesWithout(NodeId peer) {
-        RaftDriver.Observed own = state.get();
+        Observed own = state.get();
         Configuration members = own.configuration();
         return own.lastIndex() > 0
-                && (members.isJoint() ? members.outgoingVoters() : members.voters()).contains(node.id)
+                && (members.isJoint() ? members.outgoingVoters() : members.voters()).contains(self)
                 && !hasName(members.allVoters(), peer)
                 && !hasName(members.removed(), peer);
     }
 
     private void send(NodeId peer, boolean isQuestion) {
-        node.transport.sendReport(
+        transport.sendReport(
                 peer,
                 ByteBuffer.allocate(REPORT_BYTES)
                         .putInt(MAGIC)
@@ -196,10 +218,10 @@ final class Rivals implements Task {
             if (awaited.removeIf(id -> id.name().equals(peer.name())) || isNews) {
                 publish();
             }
-        } else if (isRival && heardNanos.put(peer, node.clock.nanoTime()) == null) {
+        } else if (isRival && heardNanos.put(peer, clock.nanoTime()) == null) {
             LOG.warn(
                     "node {} ignores node {}, which has another history of {}; stop the nodes of one history",
-                    node.id,
+                    self,
                     peer,
                     subject());
         }
@@ -210,30 +232,30 @@ final class Rivals implements Task {
     }
 
     private String subject() {
-        return group.isEmpty() ? "cluster '" + node.clusterId + "'" : "group '" + group + "'";
+        return group.isEmpty() ? "cluster '" + clusterId + "'" : "group '" + group + "'";
     }
 
     private Exclusion exclusion() {
         return new Exclusion(
                 Exclusion.Reason.REFUSED,
-                "node " + node.id + " has another history of " + subject() + " than " + String.join(", ", rivals)
+                "node " + self + " has another history of " + subject() + " than " + String.join(", ", rivals)
                         + ", as when one backup is restored on several hosts, so it serves nothing. No data was changed. "
                         + (group.isEmpty()
                                 ? "To keep this history, stop those nodes and restart this one. To give it up, move this node's data aside, start it so that it joins, and add it: "
-                                        + node.memberCommands.add(node.id, node.transport.addressOf(node.id))
+                                        + memberCommands.add(self, transport.addressOf(self))
                                 : "To keep one history and erase the others, stop its host, and run there: balsa recover --group "
                                         + group + " --replace"));
     }
 
     @Override
     public void onStart() {
-        startNanos = node.clock.nanoTime();
+        startNanos = clock.nanoTime();
         nextNanos = startNanos;
     }
 
     @Override
     public int doWork() {
-        long now = node.clock.nanoTime();
+        long now = clock.nanoTime();
         if (now - nextNanos >= 0 && isOnlyVoter(state.get())) {
             peers.forEach(peer -> send(peer, true));
             nextNanos = now + (keepsWaiting(now) ? RETRY_NANOS : PERIOD_NANOS);
@@ -243,7 +265,7 @@ final class Rivals implements Task {
 
     private synchronized boolean keepsWaiting(long nowNanos) {
         boolean isOver = nowNanos - startNanos >= MAX_WAIT_NANOS;
-        if (awaited.removeIf(peer -> isOver || node.transport.obstacle(peer).isPresent())) {
+        if (awaited.removeIf(peer -> isOver || transport.obstacle(peer).isPresent())) {
             publish();
         }
         return !awaited.isEmpty();
@@ -251,6 +273,6 @@ final class Rivals implements Task {
 
     @Override
     public long idleNanos() {
-        return isOnlyVoter(state.get()) ? Math.max(1, nextNanos - node.clock.nanoTime()) : Long.MAX_VALUE;
+        return isOnlyVoter(state.get()) ? Math.max(1, nextNanos - clock.nanoTime()) : Long.MAX_VALUE;
     }
 }

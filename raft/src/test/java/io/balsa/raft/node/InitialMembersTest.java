@@ -33,11 +33,8 @@ class InitialMembersTest {
     /** Starts n1 with a list. */
     private Configuration start(Configuration listed, boolean hasData, String... accepted) {
         Set<NodeId> known = Arrays.stream(accepted).map(NodeId::of).collect(Collectors.toSet());
-        NodeDescription node = new NodeDescription(NodeId.of("n1"));
-        node.configuration = listed;
-        node.hardStates = storage;
-        node.knownMembers = former;
-        Configuration members = new InitialMembers(node, known).ofLogWithoutMembers(hasData);
+        Configuration members = new InitialMembers(NodeId.of("n1"), listed, storage, former, Set.of(), known)
+                .ofLogWithoutMembers(hasData);
         assertThat(storage.loadFounders()).isPresent();
         return members;
     }

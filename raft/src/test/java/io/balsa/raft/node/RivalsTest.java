@@ -33,20 +33,27 @@ class RivalsTest {
     }
 
     private Rivals server(NodeId id, String voters, String outgoing, String removed) {
-        NodeDescription node = new NodeDescription(id);
-        node.configuration = Configuration.of(List.of(A, B));
-        node.clock = () -> nowNanos;
-        node.transport = new RecordingTransport() {
+        RecordingTransport transport = new RecordingTransport() {
             @Override
             public boolean sendReport(NodeId to, byte[] report) {
                 return servers.get(to).takes(id, report);
             }
         };
         Configuration members = new Configuration(ids(voters), ids(outgoing), List.of(), ids(removed), Map.of());
-        RaftDriver.Observed state =
-                new RaftDriver.Observed(Role.FOLLOWER, RESTORED, Optional.empty(), members, 0, 0, 0, RESTORED, false);
+        Observed state = new Observed(Role.FOLLOWER, RESTORED, Optional.empty(), members, 0, 0, 0, RESTORED, false);
         watches.put(id, new MembershipWatch(id, "shop", Optional.empty(), why -> {}, MemberCommands.TOOL));
-        servers.put(id, new Rivals(node, "", () -> state, watches.get(id)));
+        servers.put(
+                id,
+                new Rivals(
+                        id,
+                        "balsa",
+                        Configuration.of(List.of(A, B)),
+                        transport,
+                        () -> nowNanos,
+                        MemberCommands.TOOL,
+                        "",
+                        () -> state,
+                        watches.get(id)));
         return servers.get(id);
     }
 

@@ -1,5 +1,7 @@
 package io.balsa.statemachine;
 
+import io.balsa.statemachine.state.tables.StateMachineLimits;
+
 /**
  * Makes state machines with higher limits than a cluster has, to measure how they grow.
  *

@@ -24,7 +24,8 @@ class PlainWordsTest {
             Pattern.compile("\\b(whoever|somebody|anybody|nobody|gifts?|offices?)\\b", Pattern.CASE_INSENSITIVE);
 
     /** Its texts are part of the replicated state, so they can't change while servers of two versions form a cluster. */
-    private static final String REPLICATED_TEXTS = "statemachine/src/main/java/io/balsa/statemachine/LockChecks.java";
+    private static final String REPLICATED_TEXTS =
+            "statemachine/src/main/java/io/balsa/statemachine/state/locks/LockChecks.java";
 
     /** Directories without sources and documents of the project. They may also change while the tests run. */
     private static final Set<String> SKIPPED = Set.of("target", "test", "data");

@@ -13,6 +13,12 @@ import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.ReleaseLock;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.UseFormat;
+import io.balsa.statemachine.state.sessions.EncodedResults;
+import io.balsa.statemachine.state.sessions.Holding;
+import io.balsa.statemachine.state.sessions.LiveSession;
+import io.balsa.statemachine.state.sessions.Results;
+import io.balsa.statemachine.state.tables.Refused;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.Optional;
 
 /** Executes each command of each session exactly once, and in the order that the session gives them. */

@@ -53,7 +53,7 @@ public final class FormatVersions {
     static final int WITH_ORDER = 9;
 
     /** Once the cluster has used it, a lock skips the waiters of a client that has fallen silent. */
-    static final int WITH_SILENT_WAITERS = 10;
+    public static final int WITH_SILENT_WAITERS = 10;
 
     /** The format of snapshots of a cluster that has used {@link #WITH_SILENT_WAITERS}. */
     static final int SNAPSHOT_WITH_SILENT_WAITERS = 8;

@@ -7,6 +7,7 @@ import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.ReleaseLock;
+import io.balsa.statemachine.state.sessions.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.statemachine.proto.SnapshotEnd;
 import io.balsa.statemachine.proto.SnapshotRecord;
+import io.balsa.statemachine.state.tables.SnapshotSection;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

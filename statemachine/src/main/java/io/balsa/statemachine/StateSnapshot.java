@@ -5,12 +5,15 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.statemachine.proto.SnapshotHead;
 import io.balsa.statemachine.proto.SnapshotRecord;
+import io.balsa.statemachine.state.locks.LockRecords;
+import io.balsa.statemachine.state.tables.SnapshotSection;
+import io.balsa.statemachine.state.twophase.PartExecutor;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The whole state at one log index, as a cut of each {@link StateTable}. Later entries do not change it. */
+/** The whole state at one log index, as a cut of each {@code StateTable}. Later entries do not change it. */
 final class StateSnapshot implements StateMachine.Snapshot {
     private final SnapshotHead head;
 

@@ -1,5 +1,9 @@
 package io.balsa.statemachine;
 
+import io.balsa.statemachine.state.sessions.Holding;
+import io.balsa.statemachine.state.sessions.LiveSession;
+import io.balsa.statemachine.state.sessions.ServiceKey;
+import io.balsa.statemachine.state.sessions.Waiter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

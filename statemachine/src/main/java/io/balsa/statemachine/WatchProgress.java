@@ -3,6 +3,7 @@ package io.balsa.statemachine;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Progress;
 import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.state.tables.ParkedReads;
 
 /**
  * Advances the cursors of quiet watches, so that they can resume on any server. Progress travels in order with the events of its watch, so it

@@ -19,6 +19,7 @@ import io.balsa.statemachine.proto.SnapshotBarrier;
 import io.balsa.statemachine.proto.SnapshotHead;
 import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.SnapshotSession;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

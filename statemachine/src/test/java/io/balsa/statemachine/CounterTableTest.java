@@ -16,6 +16,7 @@ import io.balsa.statemachine.proto.SnapshotCounter;
 import io.balsa.statemachine.proto.SnapshotHead;
 import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.UpdateCounter;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

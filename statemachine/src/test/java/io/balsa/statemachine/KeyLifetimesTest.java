@@ -12,6 +12,7 @@ import io.balsa.statemachine.proto.KeyState;
 import io.balsa.statemachine.proto.Lifetime;
 import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.Put;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -10,6 +10,7 @@ import io.balsa.statemachine.proto.KeyEvents;
 import io.balsa.statemachine.proto.KeyList;
 import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.ListedKey;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

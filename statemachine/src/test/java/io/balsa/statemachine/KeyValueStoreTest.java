@@ -10,6 +10,7 @@ import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Mismatch;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.WatchKey;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -18,6 +18,7 @@ import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.UseFormat;
 import io.balsa.statemachine.proto.WatchKeys;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

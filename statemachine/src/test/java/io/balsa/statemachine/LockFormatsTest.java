@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.LockMode;
+import io.balsa.statemachine.state.sessions.NamedLock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HexFormat;

@@ -12,6 +12,7 @@ import io.balsa.statemachine.proto.LockList;
 import io.balsa.statemachine.proto.LockMode;
 import io.balsa.statemachine.proto.LockState;
 import io.balsa.statemachine.proto.LockWaiter;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

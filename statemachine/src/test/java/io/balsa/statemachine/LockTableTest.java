@@ -13,6 +13,7 @@ import io.balsa.statemachine.proto.AwaitedLock;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.LockState;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.TransactionId;
+import io.balsa.statemachine.state.twophase.CommittedParts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;

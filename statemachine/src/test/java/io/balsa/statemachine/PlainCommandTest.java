@@ -28,6 +28,7 @@ import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.TransactionId;
 import io.balsa.statemachine.proto.UseFormat;
 import io.balsa.statemachine.proto.User;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

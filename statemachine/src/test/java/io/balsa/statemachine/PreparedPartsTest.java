@@ -22,6 +22,8 @@ import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.TransactionId;
 import io.balsa.statemachine.proto.UpdateCounter;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
+import io.balsa.statemachine.state.twophase.PartExecutor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

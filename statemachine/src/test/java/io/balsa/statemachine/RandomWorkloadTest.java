@@ -9,6 +9,7 @@ import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.LockMode;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.ServiceEvent;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -18,6 +18,7 @@ import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.ServiceList;
 import io.balsa.statemachine.proto.ServiceStatus;
 import io.balsa.statemachine.proto.WatchServices;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -13,6 +13,7 @@ import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.KeepAlive;
 import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,8 @@ import io.balsa.statemachine.proto.LockCondition;
 import io.balsa.statemachine.proto.LockMode;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.UpdateCounter;
+import io.balsa.statemachine.state.sessions.KeyChange;
+import io.balsa.statemachine.state.sessions.KeyValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

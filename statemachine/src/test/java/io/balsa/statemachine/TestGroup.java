@@ -18,6 +18,7 @@ import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.SettleTransaction;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.TransactionId;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

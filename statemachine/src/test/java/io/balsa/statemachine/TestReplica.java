@@ -32,6 +32,7 @@ import io.balsa.statemachine.proto.UseFormat;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchLock;
 import io.balsa.statemachine.proto.WatchServices;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

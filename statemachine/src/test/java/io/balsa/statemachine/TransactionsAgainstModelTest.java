@@ -10,6 +10,7 @@ import io.balsa.statemachine.proto.KeyState;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.Transacted;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

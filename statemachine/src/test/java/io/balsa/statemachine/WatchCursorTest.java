@@ -12,6 +12,8 @@ import io.balsa.statemachine.proto.ServiceEvents;
 import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchServices;
+import io.balsa.statemachine.state.tables.ForgottenChanges;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

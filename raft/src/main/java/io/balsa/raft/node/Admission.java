@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.hosted.FunctionBatch;
+import io.balsa.raft.node.handoff.ReadLease;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;

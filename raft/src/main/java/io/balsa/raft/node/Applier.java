@@ -7,6 +7,8 @@ import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.node.gate.SharedReaders;
+import io.balsa.raft.node.gate.StateMachineGate;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;

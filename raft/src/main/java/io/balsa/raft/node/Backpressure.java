@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.node.durability.LogWriter;
 import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.node.gate.ReaderTicket;
+import io.balsa.raft.node.gate.SharedReaders;
+import io.balsa.raft.node.handoff.ReadLease;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;

@@ -14,6 +14,7 @@ import io.balsa.raft.health.MemberContacts;
 import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.node.durability.LogWriter;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;

@@ -15,6 +15,7 @@ import io.balsa.raft.health.Reading;
 import io.balsa.raft.health.ZoneRule;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.heap.HaltReason;
+import io.balsa.raft.node.handoff.Observed;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Health;

@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HostMonitor;
+import io.balsa.raft.node.durability.GroupSync;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;

@@ -6,6 +6,7 @@ import io.balsa.raft.health.Part;
 import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.node.handoff.Observed;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;

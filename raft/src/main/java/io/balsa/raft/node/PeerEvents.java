@@ -3,6 +3,8 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.node.membership.MembershipWatch;
+import io.balsa.raft.node.membership.Rivals;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Refusal;
 import io.balsa.raft.port.StorageException;

@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.heap.SharedLimit;
+import io.balsa.raft.node.durability.GroupSync;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.GroupTransports;

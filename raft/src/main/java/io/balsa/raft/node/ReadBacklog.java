@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Limits the bytes and the time of the answers that the {@link Applier} builds in one turn, so that large or slow reads do not delay committed entries, such as
- * keep-alives. Further reads whose index is applied wait here, in order. Guarded by the {@link StateMachineGate}.
+ * keep-alives. Further reads whose index is applied wait here, in order. Guarded by the {@code StateMachineGate}.
  */
 final class ReadBacklog {
     private static final long MAX_ANSWER_BYTES_PER_TURN = 1 << 20;

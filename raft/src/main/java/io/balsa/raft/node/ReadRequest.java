@@ -8,7 +8,7 @@ import io.balsa.raft.port.Watcher;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/** A client's read on its way through the node. The thread that has the {@link StateMachineGate} may change it. */
+/** A client's read on its way through the node. The thread that has the {@code StateMachineGate} may change it. */
 final class ReadRequest extends Request {
     /** The query of a read that only waits for its index. Once that is applied, it needs no turn of the applier. Compared by identity. */
     static final byte[] BARRIER = new byte[0];

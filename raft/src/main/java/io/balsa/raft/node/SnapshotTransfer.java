@@ -8,6 +8,7 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.logging.RepeatedFailure;
+import io.balsa.raft.node.handoff.Reports;
 import io.balsa.raft.node.transfer.CheckpointRequests;
 import io.balsa.raft.node.transfer.ChunkWindow;
 import io.balsa.raft.node.transfer.SnapshotReceiver;

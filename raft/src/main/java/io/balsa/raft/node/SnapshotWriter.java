@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.node.handoff.Reports;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Serves reads from the state machine. A read waits until its index is applied. The state machine may then park it, until a later entry has
- * the answer. Every read ends when its time is over. Guarded by the {@link StateMachineGate} of the {@link Applier}.
+ * the answer. Every read ends when its time is over. Guarded by the {@code StateMachineGate} of the {@link Applier}.
  */
 final class StateReads {
     /** An answer for the watcher of a read. */

@@ -9,6 +9,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.SnapshotTarget;
+import io.balsa.raft.node.handoff.Reports;
 import io.balsa.raft.threads.Signal;
 import java.io.IOException;
 import java.util.List;

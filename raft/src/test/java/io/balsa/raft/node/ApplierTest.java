@@ -11,6 +11,8 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.node.gate.ReaderTicket;
+import io.balsa.raft.node.gate.SharedReaders;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Watcher;

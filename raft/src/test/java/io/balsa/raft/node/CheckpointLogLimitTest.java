@@ -13,6 +13,8 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.memory.MemorySnapshotStorage;
+import io.balsa.raft.node.durability.LogWriter;
+import io.balsa.raft.node.handoff.Reports;
 import io.balsa.raft.node.transfer.ChunkWindow;
 import io.balsa.raft.node.transfer.SnapshotReceiver;
 import io.balsa.raft.node.transfer.SnapshotSender;

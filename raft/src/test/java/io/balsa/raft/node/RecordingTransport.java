@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reaches no other server, and keeps what was to be sent. */
-class RecordingTransport implements Transport {
+public class RecordingTransport implements Transport {
     private final List<Message> sent;
 
     /** What the node gave it. The test may tell it of other servers. */
-    volatile Receiver receiver;
+    public volatile Receiver receiver;
 
-    RecordingTransport() {
+    public RecordingTransport() {
         this(new ArrayList<>());
     }
 

@@ -11,6 +11,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.node.handoff.Reports;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.threads.Signal;
 import java.io.IOException;

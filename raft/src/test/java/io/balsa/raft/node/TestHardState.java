@@ -5,7 +5,7 @@ import io.balsa.raft.port.HardStateStorage;
 import java.util.concurrent.CountDownLatch;
 
 /** Term and vote in memory. Saving can be delayed or made to fail. Keeps its content when it is closed. */
-final class TestHardState implements HardStateStorage {
+public final class TestHardState implements HardStateStorage {
     private volatile HardState state = HardState.INITIAL;
     private volatile RuntimeException failure;
     private volatile CountDownLatch gate = new CountDownLatch(0);
@@ -19,7 +19,7 @@ final class TestHardState implements HardStateStorage {
         gate.countDown();
     }
 
-    void failWith(RuntimeException newFailure) {
+    public void failWith(RuntimeException newFailure) {
         failure = newFailure;
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A log in memory. Syncs can be counted, delayed or made to fail. Keeps its content when it is closed. */
-class TestLog implements LogStorage {
+public class TestLog implements LogStorage {
     private final MemoryLogStorage entries = new MemoryLogStorage();
     private final AtomicInteger syncs = new AtomicInteger();
     private volatile RuntimeException syncFailure;
@@ -51,12 +51,12 @@ class TestLog implements LogStorage {
     }
 
     /** From now on each sync leaves something for later. */
-    void leaveIdleWork() {
+    public void leaveIdleWork() {
         leavesIdleWork = true;
     }
 
     /** How often what was left for later was done. */
-    int idles() {
+    public int idles() {
         return idles;
     }
 
@@ -71,7 +71,7 @@ class TestLog implements LogStorage {
         idles++;
     }
 
-    int syncs() {
+    public int syncs() {
         return syncs.get();
     }
 

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * of replicated time later), {@code crash}. Queries: {@code list}, {@code await N} (parked until there are N words), {@code
  * bad}.
  */
-final class TestMachine implements StateMachine {
+public final class TestMachine implements StateMachine {
     private record Parked(int size, CompletableFuture<byte[]> reply) {}
 
     private final List<String> words = new CopyOnWriteArrayList<>();

@@ -7,6 +7,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.OpenSession;
+import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.port.StateMachine;
+import io.balsa.simulation.internal.workloads.CoordinationWorkload;
 import io.balsa.statemachine.CoordinationStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,8 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.simulation.internal.world.Trace;
+import io.balsa.simulation.internal.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

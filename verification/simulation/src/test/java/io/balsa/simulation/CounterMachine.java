@@ -12,20 +12,20 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /** A minimal state machine: every command adds one, and every query returns the number of commands. */
-class CounterMachine implements StateMachine {
+public class CounterMachine implements StateMachine {
     private long index;
     private long value;
 
-    static byte[] bytes(long number) {
+    public static byte[] bytes(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    static long number(byte[] bytes) {
+    public static long number(byte[] bytes) {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
     /** The number of commands so far. */
-    long value() {
+    public long value() {
         return value;
     }
 

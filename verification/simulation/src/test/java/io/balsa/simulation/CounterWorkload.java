@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * Clients that increment a counter and check its values. A read must return at least the increments that were
  * acknowledged before it began, and at most those that were ever requested.
  */
-class CounterWorkload implements Workload {
+public class CounterWorkload implements Workload {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final byte[] ADD_ONE = {1};
     private static final byte[] HOW_MANY = {};
@@ -20,7 +20,7 @@ class CounterWorkload implements Workload {
     private long succeeded;
     private boolean stopped;
 
-    CounterWorkload(WorkloadContext context) {
+    public CounterWorkload(WorkloadContext context) {
         this.context = context;
     }
 

@@ -6,6 +6,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.node.RaftNode;
+import io.balsa.simulation.internal.world.World;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -5,6 +5,9 @@ import static io.balsa.simulation.HostNetwork.IDS;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.simulation.SimulatedHost.Server;
+import io.balsa.simulation.internal.world.InvariantBroken;
+import io.balsa.simulation.internal.world.Trace;
+import io.balsa.simulation.internal.world.World;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,0 +1,91 @@
+package io.balsa.raft.node.membership;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.node.handoff.Observed;
+import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.port.Obstacle;
+import io.balsa.raft.port.Transport;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Describes for people why a node is not ready: which members it can't reach, at which address, and why. */
+public final class MissingMembers {
+    private static final String WAY_OUT =
+            ". Start them, or correct their addresses. Members may start in any order, so waiting"
+                    + " longer helps if they start later";
+    private static final String LIKELY_CAUSE = ". If this lasts longer than an election, the others probably can't"
+            + " reach this node: a DNS cache may have its old IP address, or a firewall may block its peer port."
+            + " See docs/networking.md#dns-caching";
+
+    private final NodeId self;
+    private final Transport transport;
+    private final MembershipWatch membership;
+    private final Supplier<Observed> observed;
+    private final MemberCommands commands;
+
+    public MissingMembers(
+            NodeId self,
+            Transport transport,
+            MembershipWatch membership,
+            Supplier<Observed> observed,
+            MemberCommands commands) {
+        this.self = self;
+        this.transport = transport;
+        this.membership = membership;
+        this.observed = observed;
+        this.commands = commands;
+    }
+
+    /** One or more sentences, without the last full stop. */
+    public String describe() {
+        Observed now = observed.get();
+        Configuration members = now.configuration();
+        if (members.isEmpty() && self.isOnNewDisk()) {
+            return "it has lost its data, and waits to be let back in: " + commands.restore(self);
+        }
+        if (members.isEmpty()) {
+            return "it waits to be added to its cluster: " + commands.add(self, transport.addressOf(self));
+        }
+        Set<NodeId> founders = membership.missingFounders();
+        List<String> missing = members.allVoters().stream()
+                .filter(member -> !member.equals(self))
+                .flatMap(member -> describe(member, founders.contains(member)).stream())
+                .toList();
+        if (!founders.isEmpty()) {
+            return "a new cluster begins when all its members have met once, and it has yet to meet "
+                    + String.join(", ", missing) + WAY_OUT;
+        }
+        Optional<String> rollout = membership.obstacleToRollout();
+        if (rollout.isPresent() && now.leader().isPresent()) {
+            return rollout.get();
+        }
+        String leader = now.leader()
+                .map(there -> "it gets no answer from the leader, node " + there)
+                .orElse("there is no leader");
+        return missing.isEmpty()
+                ? leader + ", although no member is known to be out of reach" + LIKELY_CAUSE
+                : leader + ", and it can't reach " + String.join(", ", missing) + WAY_OUT;
+    }
+
+    /** Empty for a member that is not known to be missing. */
+    private Optional<String> describe(NodeId member, boolean isMissingFounder) {
+        String name = "node " + member;
+        Optional<Obstacle> obstacle = transport.obstacle(member);
+        if (obstacle.isPresent()) {
+            Obstacle there = obstacle.get();
+            String attempts = there.attempts() == 1 ? "1 attempt" : there.attempts() + " attempts";
+            return Optional.of(name + " at " + there.address() + " (" + there.reason() + "; " + attempts + ")");
+        }
+        return isMissingFounder
+                ? Optional.of(name
+                        + transport
+                                .addressOf(member)
+                                .map(address -> " at " + address)
+                                .orElse("")
+                        + " (it has not let this node in yet)")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,15 @@
+package io.balsa.simulation.internal.cluster;
+
+import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.threads.TaskRunner;
+import java.util.function.BooleanSupplier;
+
+/** The state machine of an application that runs in the process of its server. */
+interface EmbeddingMachine extends StateMachine {
+    /** Adds the application's own threads to those of the node. */
+    TaskRunner beside(TaskRunner ofNode);
+
+    /** Called before the node starts. The application must do nothing once its process is gone. */
+    void embed(SimulatedNode server, RaftNode node, BooleanSupplier isGone);
+}

@@ -1,0 +1,68 @@
+package io.balsa.simulation.internal.machines;
+
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.storage.directory.MarkHistory;
+import io.balsa.raft.storage.metadata.Introduction;
+import io.balsa.raft.storage.metadata.KnownPeers;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * The identity of the data directory on a {@link SimulatedDisk}, and what it remembers about the directories of other
+ * servers.
+ */
+public final class SimulatedDirectory {
+    private static final int ID_BYTES = 16;
+
+    private final byte[] storeId = new byte[ID_BYTES];
+    private final SplittableRandom random;
+    private final KnownPeers knownPeers = KnownPeers.inMemory();
+    private final Map<NodeId, Long> met = new HashMap<>();
+    private MarkHistory marks = MarkHistory.NONE;
+
+    public SimulatedDirectory(SplittableRandom random) {
+        this.random = random;
+        random.nextBytes(storeId);
+    }
+
+    /**
+     * A copy of the directory in its present state. It leaves out what the directory remembers about others: no server
+     * will let the copy take part.
+     */
+    public SimulatedDirectory copy() {
+        SimulatedDirectory copy = new SimulatedDirectory(random.split());
+        System.arraycopy(storeId, 0, copy.storeId, 0, ID_BYTES);
+        copy.marks = marks;
+        return copy;
+    }
+
+    /** Adds a mark, because a server starts on this directory. */
+    public void addMark() {
+        marks = marks.afterStart(random.nextLong());
+    }
+
+    /** The random id of the directory, in hexadecimal digits. */
+    public String storeId() {
+        return HexFormat.of().formatHex(storeId);
+    }
+
+    public Introduction introduction(boolean joining) {
+        return new Introduction(storeId, marks.lineage(), joining);
+    }
+
+    /** Notes that this directory's server has let in the server of another one. */
+    public void letIn(NodeId peer, SimulatedDirectory its) {
+        met.merge(peer, its.marks.lineage().number(), Math::max);
+    }
+
+    /** Whether this directory's server can recognize an old copy: it has met a later start of the copied directory. */
+    public boolean knowsThatIsOld(NodeId peer, SimulatedDirectory copy) {
+        return met.getOrDefault(peer, 0L) > copy.marks.lineage().number();
+    }
+
+    public KnownPeers knownPeers() {
+        return knownPeers;
+    }
+}

@@ -1,13 +1,15 @@
 package io.balsa.raft.node;
 
+import static io.balsa.raft.heap.PrimitiveTables.salted;
+
 import io.balsa.raft.health.ApplyCost;
+import io.balsa.raft.heap.PrimitiveTables;
 import io.balsa.raft.sessions.SessionCommand;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The proposals that wait in front of a leader's log while its state is busy. Here they can still be rejected as not applied. The estimate of {@link
@@ -21,6 +23,9 @@ final class ProposalQueue {
     private static final long ASSUMED_TIMEOUT_MILLIS = 2_500;
 
     private static final int MAX_SESSIONS = 16 << 10;
+
+    /** {@link #appended} can't store this value, and {@link #add} queues only sequence numbers above it. */
+    private static final long NO_SEQUENCE = -1;
 
     /** Stands for the envelope of commands without a session. They keep their order among each other. */
     private static final SessionCommand PLAIN = new SessionCommand(false, 0, 0, 0, 0);
@@ -51,7 +56,8 @@ final class ProposalQueue {
     private boolean isUrgentTurn;
 
     /** Per session, the last command that has left for the log in its order. */
-    private final Map<Long, Long> appended = new HashMap<>();
+    private final Long2LongHashMap appended =
+            new Long2LongHashMap(PrimitiveTables.CAPACITY, PrimitiveTables.LOAD_FACTOR, NO_SEQUENCE);
 
     // The earliest deadline in the log, and the commands behind it. They delay it too, since a batch is completed as a
     // whole.
@@ -90,7 +96,7 @@ final class ProposalQueue {
         SessionCommand envelope = envelopeOf(proposal);
         long session = envelope.session();
         long sequence = envelope.sequence();
-        if (envelope.isOpen() || sequence <= appended.getOrDefault(session, -1L)) {
+        if (envelope.isOpen() || sequence <= appended.get(salted(session))) {
             return false;
         }
         long timeout = timeoutNanos(proposal);
@@ -136,8 +142,8 @@ final class ProposalQueue {
             appended.clear();
         }
         if (next.session != PLAIN.session()
-                && envelopeOf(next.proposal).after() <= appended.getOrDefault(next.session, Long.MAX_VALUE)) {
-            appended.put(next.session, next.sequence);
+                && envelopeOf(next.proposal).after() <= appended.getOrDefault(salted(next.session), Long.MAX_VALUE)) {
+            appended.put(salted(next.session), next.sequence);
         }
         return remove(next);
     }

@@ -22,6 +22,7 @@ final class PendingRequests {
     private final LinkLoop loop;
     private final LongSupplier clock;
     private final Consumer<PendingRequest> onTimeout;
+    /** This is no primitive map, since a client does not depend on Agrona. */
     private final Map<Long, PendingRequest> requests = new HashMap<>();
     /** Cancels the timer; null while none runs. */
     private Runnable timer;

@@ -1,15 +1,17 @@
 package io.balsa.raft.network.server;
 
+import static io.balsa.raft.heap.PrimitiveTables.salted;
+
+import io.balsa.raft.heap.PrimitiveTables;
 import io.balsa.raft.network.server.TieredShare.Tier;
 import io.balsa.raft.network.wire.RequestKind;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /** Admits the requests of one {@link ClientConnection} within its limits, and holds them until their last response. Used on the event loop. */
 final class AdmittedRequests {
@@ -18,13 +20,15 @@ final class AdmittedRequests {
 
     private final ClientCapacity capacity;
     private final int maxPerKind;
-    private final Map<Long, ClientRequest> requests = new HashMap<>();
+    private final Long2ObjectHashMap<ClientRequest> requests =
+            new Long2ObjectHashMap<>(PrimitiveTables.CAPACITY, PrimitiveTables.LOAD_FACTOR);
 
     /** The number of requests per {@link RequestKind}. */
     private final int[] counts = new int[RequestKind.values().length];
 
     /** On a shared connection, the group of each request that is no command, since a read may run again later. */
-    private final Map<Long, RaftService> groups = new HashMap<>();
+    private final Long2ObjectHashMap<RaftService> groups =
+            new Long2ObjectHashMap<>(PrimitiveTables.CAPACITY, PrimitiveTables.LOAD_FACTOR);
 
     AdmittedRequests(ClientCapacity capacity, int maxPerKind) {
         this.capacity = capacity;
@@ -46,7 +50,7 @@ final class AdmittedRequests {
         if ((gathered == null || gathered.takeCharge() == 0) && !tryCharge(request, kind, size)) {
             return Optional.of(capacity.requests().exhausted());
         }
-        requests.put(id, request);
+        requests.put(salted(id), request);
         counts[kind.place()]++;
         return Optional.empty();
     }
@@ -69,28 +73,30 @@ final class AdmittedRequests {
 
     /** Null if no request has this id. */
     ClientRequest get(long id) {
-        return requests.get(id);
+        return requests.get(salted(id));
     }
 
     void setGroup(long id, RaftService group) {
-        groups.put(id, group);
+        groups.put(salted(id), group);
     }
 
     Optional<RaftService> groupOf(long id) {
-        return Optional.ofNullable(groups.get(id));
+        return Optional.ofNullable(groups.get(salted(id)));
     }
 
     boolean isEmpty() {
         return requests.isEmpty();
     }
 
+    /** Visits the requests in the order of their ids. */
     void forEach(BiConsumer<Long, ClientRequest> action) {
-        requests.forEach(action);
+        // Salting a key again restores its id.
+        requests.keySet().stream().map(PrimitiveTables::salted).sorted().forEach(id -> action.accept(id, get(id)));
     }
 
     /** Has the service forget the query of a watch. Its last response follows. */
     void endWatch(long id) {
-        endWatch(requests.get(id));
+        endWatch(requests.get(salted(id)));
     }
 
     private static void endWatch(ClientRequest request) {
@@ -101,9 +107,9 @@ final class AdmittedRequests {
 
     /** Removes a request that is here. */
     void remove(long id) {
-        ClientRequest request = requests.remove(id);
+        ClientRequest request = requests.remove(salted(id));
         if (!groups.isEmpty()) {
-            groups.remove(id);
+            groups.remove(salted(id));
         }
         counts[RequestKind.of(request).place()]--;
         endWatch(request);

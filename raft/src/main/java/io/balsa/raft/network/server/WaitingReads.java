@@ -1,5 +1,8 @@
 package io.balsa.raft.network.server;
 
+import static io.balsa.raft.heap.PrimitiveTables.salted;
+
+import io.balsa.raft.heap.PrimitiveTables;
 import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -10,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.collections.LongHashSet;
 
 /**
  * The reads of one client that wait for memory for their answers. Each is executed again when its {@link AnswerWindow} is open and the
@@ -56,7 +60,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
     /** The reads that may still have a reservation. */
     private final Set<Read> reserving = new HashSet<>();
     /** The ids of the deferred reads that were executed since the last check, and have no answer yet. */
-    private final Set<Long> inFlight = new HashSet<>();
+    private final LongHashSet inFlight = new LongHashSet(PrimitiveTables.CAPACITY, PrimitiveTables.LOAD_FACTOR);
     /**
      * The limit for reads in flight and dropped answers together. It grows with each answer that fits, so that small reads regain their
      * throughput, and with each check, so that parked reads do not block the others.
@@ -86,14 +90,14 @@ final class WaitingReads implements AnswerTurns.Waiter {
     void add(Read read, long answerBytes) {
         read.answerBytes = answerBytes;
         dropped.add(read);
-        inFlight.remove(read.id());
+        inFlight.remove(salted(read.id()));
         maxInFlight = MAX_DROPPED;
         advanceSoon();
     }
 
     /** A request has a response that was not dropped. */
     void answered(long id) {
-        if (!inFlight.isEmpty() && inFlight.remove(id)) {
+        if (!inFlight.isEmpty() && inFlight.remove(salted(id))) {
             maxInFlight++;
             advanceSoon();
         }
@@ -120,7 +124,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
             if (next.endNanos - now <= 0) {
                 next.reject(new ClientResponse.ReadTimedOut());
             } else {
-                inFlight.add(next.id());
+                inFlight.add(salted(next.id()));
                 next.execute();
             }
         }

@@ -1,0 +1,29 @@
+package io.balsa.raft.heap;
+
+import java.security.SecureRandom;
+
+/** What makes Agrona's tables safe on the path of a request. Thread-safe. */
+public final class PrimitiveTables {
+    /** Tables start small, since each connection and group has its own. */
+    public static final int CAPACITY = 8;
+
+    /**
+     * Agrona doubles a table's threshold before it allocates the larger array. If the heap is full just then, a factor
+     * above one half lets the old array fill up, and a lookup in a full array never returns. This factor leaves space
+     * until the error has closed the connection or halted the node.
+     */
+    public static final float LOAD_FACTOR = 0.45f;
+
+    private static final long SALT = new SecureRandom().nextLong();
+
+    private PrimitiveTables() {}
+
+    /**
+     * The key for a number that a client chooses; applied to a key, it returns the number. Agrona's hash function is
+     * public and its tables probe linearly, so without the salt a client could make every lookup scan the table. The
+     * order of such a table differs between JVMs.
+     */
+    public static long salted(long chosen) {
+        return chosen ^ SALT;
+    }
+}

@@ -32,6 +32,9 @@ final class MovedClasses {
     /** Its groups are the module and the simple name, which a move keeps. */
     private static final Pattern CLASS = Pattern.compile("io/balsa/(\\w+)/(?:\\w+/)*([\\w$]+)");
 
+    /** This class of the benchmarks is outside their packages, since it needs a package-private constructor. */
+    private static final String IN_BALSAS_PACKAGE = "io/balsa/statemachine/LargeStateMachine.class";
+
     /** The classes of the other build, by {@link #moduleAndName}. */
     private final Map<String, List<String>> classes;
 
@@ -57,7 +60,8 @@ final class MovedClasses {
         try (FileSystem jar = Files.isDirectory(code) ? null : FileSystems.newFileSystem(code);
                 ZipOutputStream copies = new ZipOutputStream(Files.newOutputStream(target))) {
             Path root = jar == null ? code : jar.getPath("/");
-            try (Stream<Path> files = Files.walk(root.resolve("io/balsa/bench"))) {
+            try (Stream<Path> files = Stream.concat(
+                    Files.walk(root.resolve("io/balsa/bench")), Stream.of(root.resolve(IN_BALSAS_PACKAGE)))) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".class")).toList()) {
                     byte[] original = Files.readAllBytes(file);

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.spi.ToolProvider;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +41,21 @@ class MovedClassesTest {
 
         assertThat(signatures(forks.classPath(trial.inColumn(Trial.BEFORE)))).contains(expected + " leader()");
         assertThat(signatures(forks.classPath(trial))).contains("io.balsa.raft.node.RaftNode leader()");
+    }
+
+    @Test
+    void theClassOutsideTheBenchmarksPackagesIsRelinkedToo(@TempDir Path directory) throws IOException {
+        Path before = directory.resolve("balsa.jar");
+        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(before))) {
+            jar.putNextEntry(new ZipEntry("io/balsa/statemachine/StateMachineLimits.class"));
+        }
+        Path relinked = directory.resolve("relinked.jar");
+
+        new MovedClasses(before).writeRelinkedBenchmarks(relinked);
+
+        try (ZipFile jar = new ZipFile(relinked.toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName)).contains("io/balsa/statemachine/LargeStateMachine.class");
+        }
     }
 
     private static String signatures(String classPath) {

@@ -4,10 +4,10 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.conditions.ArchConditions.onlyHaveDependenciesWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.balsa.testrules.PackageOrder.layered;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
@@ -19,9 +19,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The packages of this module, and which of them may use which. See ARCHITECTURE.md. */
 @AnalyzeClasses(
@@ -112,6 +110,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NODE_KNOWS_NO_ADAPTER =
             ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, HEAP, SESSIONS, MEMBERS, NODE);
+
+    @ArchTest
+    static final ArchRule NODE_IS_LAYERED =
+            layered(NODE, ".handoff", ".gate", ".durability", ".membership", ".transfer", "");
 
     @ArchTest
     static final ArchRule TRANSFER_KNOWS_NO_NODE = ours(TRANSFER, CORE, PORT, THREADS, HOSTED, TRANSFER);
@@ -285,20 +287,6 @@ class ArchitectureTest {
             })
             .should()
             .beFreeOfCycles();
-
-    /** Each class below {@code parent} is in one of its listed packages, and uses none that is listed later. */
-    private static ArchRule layered(String parent, String... suffixes) {
-        List<String> order = Stream.of(suffixes).map(parent::concat).toList();
-        return classes()
-                .that()
-                .resideInAPackage(parent + "..")
-                .should()
-                .resideInAnyPackage(order.toArray(String[]::new))
-                .andShould(onlyHaveDependenciesWhere(describe(
-                        "the target is not later in " + order,
-                        use -> order.indexOf(use.getTargetClass().getPackageName())
-                                <= order.indexOf(use.getOriginClass().getPackageName()))));
-    }
 
     /**
      * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages, and logging.

@@ -1,9 +1,13 @@
 package io.balsa.statemachine;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.balsa.testrules.PackageOrder.layered;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -23,14 +27,50 @@ import java.util.random.RandomGenerator;
         importOptions = {ImportOption.DoNotIncludeTests.class, NoGeneratedCode.class})
 class StateMachineArchitectureTest {
     private static final String ROOT = "io.balsa.statemachine";
+    private static final String STATE = ROOT + ".state";
 
     @ArchTest
-    static final ArchRule THE_ROOT_PACKAGE_DEPENDS_ON_CORE_AND_PORT_ONLY = classes()
+    static final ArchRule THE_SUBJECTS_ARE_LAYERED = layered(
+            STATE,
+            ".collections",
+            ".time",
+            ".tables",
+            ".sessions",
+            ".locks",
+            ".keys",
+            ".services",
+            ".counters",
+            ".users",
+            ".transactions",
+            ".twophase");
+
+    /** Releases keep these two in the root. */
+    @ArchTest
+    static final ArchRule SUBJECTS_KNOW_ONLY_CONSTANTS_OF_THE_ROOT = noClasses()
             .that()
-            .resideInAPackage(ROOT)
+            .resideInAPackage(STATE + "..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAPackage(ROOT).and(not(belongToAnyOf(StateLimit.class, FormatVersions.class))));
+
+    @ArchTest
+    static final ArchRule ONLY_THE_STATE_MACHINE_KNOWS_THE_SUBJECTS = noClasses()
+            .that()
+            .resideOutsideOfPackages(ROOT, STATE + "..")
+            .or()
+            .belongToAnyOf(StateLimit.class, FormatVersions.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(STATE + "..");
+
+    @ArchTest
+    static final ArchRule THE_STATE_DEPENDS_ON_CORE_AND_PORT_ONLY = classes()
+            .that()
+            .resideInAnyPackage(ROOT, STATE + "..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             ROOT,
+                            STATE + "..",
                             ROOT + ".proto",
                             ROOT + ".access",
                             ROOT + ".operation",
@@ -56,7 +96,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NO_SECRET_IS_MADE = noClasses()
             .that()
-            .resideInAPackage(ROOT)
+            .resideInAnyPackage(ROOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Secrets.class);
@@ -64,7 +104,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NO_CLOCK_RANDOM_OR_THREAD = noClasses()
             .that()
-            .resideInAPackage(ROOT)
+            .resideInAnyPackage(ROOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Thread.class)
@@ -89,7 +129,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NOTHING_IS_PRINTED = noClasses()
             .that()
-            .resideInAPackage(ROOT)
+            .resideInAnyPackage(ROOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(PrintStream.class);

@@ -28,7 +28,10 @@
  *
  * <p>Which task runs on which thread is decided in {@link io.balsa.raft.threads}.
  *
- * <p>The classes by subject, each list beginning with the one to read first. Released types tie them to this package.
+ * <p>Subjects with a narrow edge have subpackages, which use nothing of this one: {@code durability},
+ * {@code membership}, {@code transfer}, {@code gate} and {@code handoff}. The others share the requests in flight with
+ * the driver and the applier, or use internals of a released type such as {@code CompactionPolicy}. Each list begins
+ * with the class to read first.
  *
  * <dl>
  *   <dt>Assembly and life cycle
@@ -39,35 +42,29 @@
  *   <dd>{@code Admission}, {@code Request}, {@code RequestTable}, {@code Budget}, {@code Callback},
  *       {@code AdminRequest}, {@code NextLeaderRequests}
  *   <dt>The driver
- *   <dd>{@code RaftDriver}, {@code DriverRequests}, {@code DriverTime}, {@code LeaderEntries}, {@code Mailbox},
- *       {@code PeerEvent}, {@code PeerEvents}, {@code Reports}
+ *   <dd>{@code RaftDriver}, {@code DriverRequests}, {@code DriverTime}, {@code LeaderEntries}, {@code PeerEvents},
+ *       {@code PromiseRecord}
  *   <dt>Commands
  *   <dd>{@code Proposal}, {@code ProposalRun}, {@code ProposalQueue}, {@code ProposalBatcher}, {@code ProposalDelay},
  *       {@code AppendedProposals}, {@code Backpressure}, {@code LeaderFence}
- *   <dt>Log, term and vote
- *   <dd>{@code LogWriter}, {@code IdleWork}, {@code HardStateWriter}, {@code PromiseRecord}
  *   <dt>The state machine
- *   <dd>{@code Applier}, {@code AppliedState}, {@code StateMachineGate}, {@code SharedReaders}, {@code ReaderTicket}
+ *   <dd>{@code Applier}, {@code AppliedState}
  *   <dt>Reads
- *   <dd>{@code ReadRequest}, {@code ReadBatcher}, {@code ReadLease}, {@code StateReads}, {@code ReadBacklog},
- *       {@code CallerReads}
+ *   <dd>{@code ReadRequest}, {@code ReadBatcher}, {@code StateReads}, {@code ReadBacklog}, {@code CallerReads}
  *   <dt>Taking snapshots
  *   <dd>{@code SnapshotTaker}, {@code SnapshotWriter}, {@code SnapshotAttempt}, {@code SnapshotRequests},
  *       {@code CheckpointTask}, {@code CompactionPolicy}, {@code LogRetention}
  *   <dt>Snapshots for followers and backups; the subpackage {@code transfer} has the protocol
  *   <dd>{@code SnapshotTransfer}, {@code ReceivedSnapshot}, {@code SnapshotParts}, {@code SnapshotPartRead},
  *       {@code RateLimit}
- *   <dt>Membership
- *   <dd>{@code MembershipWatch}, {@code Founding}, {@code InitialMembers}, {@code Rivals}, {@code AddressCheck},
- *       {@code ListCheck}, {@code MemberNames}, {@code MissingMembers}, {@code ExclusionTexts}
  *   <dt>Health
  *   <dd>{@code DriverHealth}, {@code FollowerReports}, {@code Succession}, {@code DriverWatch}, {@code NodeHealth},
  *       {@code NodeConditions}, {@code HealthView}
  *   <dt>Listeners, metrics and tracing
  *   <dd>{@code RoleListener}, {@code RoleAnnouncer}, {@code Leadership}, {@code LeaderHistory}, {@code NodeFigures},
- *       {@code FailureCounts}, {@code SyncWatch}, {@code DurationListeners}, {@code TracedCommands}
+ *       {@code FailureCounts}, {@code TracedCommands}
  *   <dt>Many groups in one process
- *   <dd>{@code RaftHost}, {@code HostBounds}, {@code Reclaimer}, {@code HostedTransport}, {@code GroupSync},
+ *   <dd>{@code RaftHost}, {@code HostBounds}, {@code Reclaimer}, {@code HostedTransport},
  *       {@code Quiescence}, {@code SnapshotBudget}, {@code SnapshotSlot}
  * </dl>
  *

@@ -24,6 +24,10 @@ class JarsIT {
             "io.balsa.raft.catalog",
             "io.balsa.raft.hosted",
             "io.balsa.raft.network",
+            "io.balsa.raft.node.durability",
+            "io.balsa.raft.node.gate",
+            "io.balsa.raft.node.handoff",
+            "io.balsa.raft.node.membership",
             "io.balsa.raft.node.transfer",
             "io.balsa.raft.placement",
             "io.balsa.raft.reads",
@@ -34,7 +38,18 @@ class JarsIT {
             "io.balsa.statemachine.client.features",
             "io.balsa.statemachine.client.parked",
             "io.balsa.statemachine.client.wire",
-            "io.balsa.statemachine.operation");
+            "io.balsa.statemachine.operation",
+            "io.balsa.statemachine.state.collections",
+            "io.balsa.statemachine.state.counters",
+            "io.balsa.statemachine.state.keys",
+            "io.balsa.statemachine.state.locks",
+            "io.balsa.statemachine.state.services",
+            "io.balsa.statemachine.state.sessions",
+            "io.balsa.statemachine.state.tables",
+            "io.balsa.statemachine.state.time",
+            "io.balsa.statemachine.state.transactions",
+            "io.balsa.statemachine.state.twophase",
+            "io.balsa.statemachine.state.users");
 
     @Test
     void theyAreFew() throws IOException {

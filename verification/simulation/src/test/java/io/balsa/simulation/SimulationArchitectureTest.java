@@ -2,6 +2,7 @@ package io.balsa.simulation;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.balsa.testrules.PackageOrder.layered;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -39,6 +40,30 @@ class SimulationArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.balsa.simulation..");
+
+    @ArchTest
+    static final ArchRule THE_INTERNALS_ARE_LAYERED = layered(
+            "io.balsa.simulation.internal", ".world", ".machines", ".checkers", ".workloads", ".cluster", ".scenarios");
+
+    /** Releases keep the settings and the interfaces of workloads in one package with the entry points. */
+    @ArchTest
+    static final ArchRule THE_INTERNALS_KNOW_NO_ENTRY_POINT = noClasses()
+            .that()
+            .resideInAPackage("io.balsa.simulation.internal..")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Simulator.class, SeedSeries.class, SimulationResult.class);
+
+    /** The options name the default workload. */
+    @ArchTest
+    static final ArchRule ONLY_CLUSTERS_KNOW_THE_OPTIONS = noClasses()
+            .that()
+            .resideInAPackage("io.balsa.simulation.internal..")
+            .and()
+            .resideOutsideOfPackages("..cluster", "..scenarios")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(SimulationOptions.class);
 
     /** Histories may come from other systems, so checking them needs nothing else of Balsa. */
     @ArchTest

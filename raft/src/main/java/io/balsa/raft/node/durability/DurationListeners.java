@@ -17,7 +17,11 @@ public final class DurationListeners {
         this.what = what;
     }
 
-    /** @param nanos called with each duration from now on */
+    /**
+     * Adds a listener.
+     *
+     * @param nanos called with each duration from now on
+     */
     public void add(LongConsumer nanos) {
         listeners.add(nanos);
     }

@@ -13,7 +13,11 @@ public final class SyncWatch {
         this.clock = clock;
     }
 
-    /** @param nanos called with the duration of each sync from now on */
+    /**
+     * Adds a listener.
+     *
+     * @param nanos called with the duration of each sync from now on
+     */
     public void add(LongConsumer nanos) {
         listeners.add(nanos);
     }

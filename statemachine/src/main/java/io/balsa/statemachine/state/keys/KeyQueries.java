@@ -176,7 +176,11 @@ public final class KeyQueries {
                 .build();
     }
 
-    /** @param value may be null */
+    /**
+     * Describes a value for a client.
+     *
+     * @param value may be null
+     */
     public KeyState.Builder stateOf(KeyValue value) {
         KeyState.Builder state = KeyState.newBuilder();
         return value == null

@@ -77,7 +77,11 @@ public final class KeyValueStore {
         return isCounted ? Math.max(1, value.writtenVersion()) : 0;
     }
 
-    /** @param session of the command, or null */
+    /**
+     * Checks and executes a put.
+     *
+     * @param session of the command, or null
+     */
     public Result put(Put command, LiveSession session) throws Refused {
         byte[] key = checked(command);
         check(command.getLifetime(), command.hasLifetime(), session);
@@ -105,7 +109,11 @@ public final class KeyValueStore {
         return Results.deleted(current != null);
     }
 
-    /** @param session of the command, or null */
+    /**
+     * Checks and executes a compare-and-set.
+     *
+     * @param session of the command, or null
+     */
     public Result compareAndSet(CompareAndSet command, LiveSession session) throws Refused {
         checks.name("the key", command.getKey());
         checks.value(command.getNewValue().size());

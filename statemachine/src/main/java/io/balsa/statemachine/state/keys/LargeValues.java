@@ -16,7 +16,11 @@ public final class LargeValues {
 
     private final Map<String, Integer> bytesByKey = Collections.synchronizedMap(new HashMap<>());
 
-    /** @param sign 1 for a value that is added, -1 for one that is removed */
+    /**
+     * Counts a value if it is large.
+     *
+     * @param sign 1 for a value that is added, -1 for one that is removed
+     */
     public void count(byte[] key, int valueBytes, int sign) {
         if (valueBytes > SMALL_BYTES) {
             bytesByKey.merge(

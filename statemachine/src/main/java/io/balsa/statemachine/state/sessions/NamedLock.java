@@ -107,7 +107,11 @@ public final class NamedLock extends Chain.Link {
         };
     }
 
-    /** @param index the index of the entry that grants the lock */
+    /**
+     * Adds a holder.
+     *
+     * @param index the index of the entry that grants the lock
+     */
     public void add(Holding holding, LockMode newMode, long index) {
         boolean alone = !isHeld();
         Invariant.check(alone || (newMode == mode && newMode != LockMode.LOCK_MODE_EXCLUSIVE), "a writer is alone");

@@ -45,7 +45,11 @@ public final class Results {
         return Result.newBuilder().setError(refused.error()).build();
     }
 
-    /** @param maxResults 0 for the limit that all versions have */
+    /**
+     * The result of opening a session.
+     *
+     * @param maxResults 0 for the limit that all versions have
+     */
     public static Result opened(LiveSession session, long maxResults, long generation) {
         return Result.newBuilder()
                 .setSessionOpened(SessionOpened.newBuilder()
@@ -130,7 +134,11 @@ public final class Results {
                 .build();
     }
 
-    /** @param current the present value of the key, or null */
+    /**
+     * The result of a write whose comparison has failed.
+     *
+     * @param current the present value of the key, or null
+     */
     public static Result mismatch(KeyValue current) {
         Mismatch.Builder mismatch = Mismatch.newBuilder();
         if (current != null) {
@@ -156,7 +164,11 @@ public final class Results {
                 .build();
     }
 
-    /** @param waiting the number of parties that wait at the barrier, with the new one */
+    /**
+     * The result of an arrival that must wait.
+     *
+     * @param waiting the number of parties that wait at the barrier, with the new one
+     */
     public static Result arrived(int waiting) {
         return Result.newBuilder()
                 .setBarrierArrived(BarrierArrived.newBuilder().setWaiting(waiting))
@@ -175,7 +187,11 @@ public final class Results {
                 .build();
     }
 
-    /** @param existed whether there was such a part, for each transaction */
+    /**
+     * The result of finishing prepared parts.
+     *
+     * @param existed whether there was such a part, for each transaction
+     */
     public static Result partsFinished(List<Boolean> existed, long revision) {
         return Result.newBuilder()
                 .setPartsFinished(
@@ -195,7 +211,11 @@ public final class Results {
                 .build();
     }
 
-    /** @param token the id of a new token, or 0 */
+    /**
+     * The result of a change of users, roles or tokens.
+     *
+     * @param token the id of a new token, or 0
+     */
     public static Result accessChanged(boolean existed, long token) {
         return Result.newBuilder()
                 .setAccessChanged(AccessChanged.newBuilder().setExisted(existed).setToken(token))

@@ -23,7 +23,11 @@ public final class ForgottenChanges {
     /** No key is a prefix of another, so only the floor of a name can cover it. */
     private final NavigableMap<byte[], Long> newest = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** @param index at least that of all earlier calls */
+    /**
+     * Records a change that the history drops.
+     *
+     * @param index at least that of all earlier calls
+     */
     public void add(byte[] name, long index) {
         put(name.length > MAX_PREFIX_BYTES ? Arrays.copyOf(name, MAX_PREFIX_BYTES) : name, index);
         if (newest.size() > MAX_PREFIXES) {

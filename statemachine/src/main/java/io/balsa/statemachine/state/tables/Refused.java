@@ -66,7 +66,11 @@ public final class Refused extends Exception {
                 "the counter is " + value + ", and with " + delta + " added it would have more than 64 bits");
     }
 
-    /** @param name the key or counter that is about to change */
+    /**
+     * The refusal of a request for something that a prepared part has locked.
+     *
+     * @param name the key or counter that is about to change
+     */
     public static Refused locked(String name) {
         return new Refused(
                 Error.Code.LOCKED,

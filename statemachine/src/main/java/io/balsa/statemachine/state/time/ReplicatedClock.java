@@ -49,7 +49,11 @@ public final class ReplicatedClock {
         return previousMillis;
     }
 
-    /** @param newIdleMillis the time since this server applied an entry */
+    /**
+     * Sets the time that queries add to that of the last entry.
+     *
+     * @param newIdleMillis the time since this server applied an entry
+     */
     public void measureIdle(LongSupplier newIdleMillis) {
         idleMillis = newIdleMillis;
     }

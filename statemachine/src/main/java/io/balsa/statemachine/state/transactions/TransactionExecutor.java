@@ -38,7 +38,11 @@ public final class TransactionExecutor {
         this.actions = new TransactionActions(limits, clock, keyValues, counters, locks, services);
     }
 
-    /** @param session of the command; empty if it belongs to none */
+    /**
+     * Executes a transaction.
+     *
+     * @param session of the command; empty if it belongs to none
+     */
     public Result execute(Optional<LiveSession> session, Transact command) throws Refused {
         check(command);
         LiveSession own = session.orElse(null);

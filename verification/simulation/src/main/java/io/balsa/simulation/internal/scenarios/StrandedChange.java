@@ -53,7 +53,11 @@ public final class StrandedChange {
                 world, options, FaultPlan.draw(world.random("plan"), options).forScenario(1));
     }
 
-    /** @param progressBound how long a healthy majority may take until it commits */
+    /**
+     * Runs the scenario.
+     *
+     * @param progressBound how long a healthy majority may take until it commits
+     */
     public static void playSeveral(World world, Duration progressBound) {
         for (int i = 0; i < CLUSTERS; i++) {
             world.clear();

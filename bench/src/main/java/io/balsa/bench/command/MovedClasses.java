@@ -60,10 +60,10 @@ final class MovedClasses {
         try (FileSystem jar = Files.isDirectory(code) ? null : FileSystems.newFileSystem(code);
                 ZipOutputStream copies = new ZipOutputStream(Files.newOutputStream(target))) {
             Path root = jar == null ? code : jar.getPath("/");
-            try (Stream<Path> files = Stream.concat(
-                    Files.walk(root.resolve("io/balsa/bench")), Stream.of(root.resolve(IN_BALSAS_PACKAGE)))) {
-                for (Path file :
-                        files.filter(each -> each.toString().endsWith(".class")).toList()) {
+            try (Stream<Path> files = Files.walk(root.resolve("io/balsa/bench"))) {
+                for (Path file : Stream.concat(files, Stream.of(root.resolve(IN_BALSAS_PACKAGE)))
+                        .filter(each -> each.toString().endsWith(".class"))
+                        .toList()) {
                     byte[] original = Files.readAllBytes(file);
                     byte[] relinked = relink(original);
                     if (!Arrays.equals(original, relinked)) {

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /** A public type that the Javadoc omits is internal, so the manual must not send users to one. */
 class JavadocTypesTest {
-    /** In the manual, these are HTTP headers, or types of the JDK, JPA, Spring and jetcd. */
-    private static final Set<String> HOMONYMS = Set.of("Clock", "Election", "Host", "Retry", "Version");
+    /** In the manual, these are HTTP headers, examples, or types of the JDK, JPA, Spring and jetcd. */
+    private static final Set<String> HOMONYMS =
+            Set.of("Clock", "Counter", "Election", "Host", "Retry", "ServiceRegistry", "Version");
 
     private final String pom = text("pom.xml");
     private final Predicate<String> isInJavadoc =

@@ -10,7 +10,7 @@ public final class PrimitiveTables {
     /**
      * Agrona doubles a table's threshold before it allocates the larger array. If the heap is full just then, a factor
      * above one half lets the old array fill up, and a lookup in a full array never returns. This factor leaves space
-     * until the error has closed the connection or halted the node.
+     * after one failure, but not after two: the owner must add no key after an {@link OutOfMemoryError}.
      */
     public static final float LOAD_FACTOR = 0.45f;
 

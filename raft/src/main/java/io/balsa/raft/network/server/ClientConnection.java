@@ -580,12 +580,19 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext sameContext, Throwable failure) {
-        if (failure instanceof MalformedFrameException) {
-            refusals.warn(
-                    host, "MALFORMED", "closed a client connection of " + host + ": it sent " + failure.getMessage());
-        } else if (!(failure instanceof IOException)) {
-            refusals.warn(host, "FAILED", "closed a client connection of " + host + ": " + failure);
+        // If the heap is full, the steps below may fail too, and no further request may be admitted.
+        closing = true;
+        try {
+            if (failure instanceof MalformedFrameException) {
+                refusals.warn(
+                        host,
+                        "MALFORMED",
+                        "closed a client connection of " + host + ": it sent " + failure.getMessage());
+            } else if (!(failure instanceof IOException)) {
+                refusals.warn(host, "FAILED", "closed a client connection of " + host + ": " + failure);
+            }
+        } finally {
+            context.close();
         }
-        context.close();
     }
 }

@@ -1,8 +1,5 @@
 package io.balsa.raft.network.server;
 
-import static io.balsa.raft.heap.PrimitiveTables.salted;
-
-import io.balsa.raft.heap.PrimitiveTables;
 import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -13,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.agrona.collections.LongHashSet;
 
 /**
  * The reads of one client that wait for memory for their answers. Each is executed again when its {@link AnswerWindow} is open and the
@@ -59,8 +55,11 @@ final class WaitingReads implements AnswerTurns.Waiter {
     private final Queue<Read> deferred = new ArrayDeque<>();
     /** The reads that may still have a reservation. */
     private final Set<Read> reserving = new HashSet<>();
-    /** The ids of the deferred reads that were executed since the last check, and have no answer yet. */
-    private final LongHashSet inFlight = new LongHashSet(PrimitiveTables.CAPACITY, PrimitiveTables.LOAD_FACTOR);
+    /**
+     * The ids of the deferred reads that were executed since the last check, and have no answer yet. It stays in use
+     * after an {@link OutOfMemoryError}, so it can't be one of the {@link io.balsa.raft.heap.PrimitiveTables}.
+     */
+    private final Set<Long> inFlight = new HashSet<>();
     /**
      * The limit for reads in flight and dropped answers together. It grows with each answer that fits, so that small reads regain their
      * throughput, and with each check, so that parked reads do not block the others.
@@ -90,14 +89,14 @@ final class WaitingReads implements AnswerTurns.Waiter {
     void add(Read read, long answerBytes) {
         read.answerBytes = answerBytes;
         dropped.add(read);
-        inFlight.remove(salted(read.id()));
+        inFlight.remove(read.id());
         maxInFlight = MAX_DROPPED;
         advanceSoon();
     }
 
     /** A request has a response that was not dropped. */
     void answered(long id) {
-        if (!inFlight.isEmpty() && inFlight.remove(salted(id))) {
+        if (!inFlight.isEmpty() && inFlight.remove(id)) {
             maxInFlight++;
             advanceSoon();
         }
@@ -124,7 +123,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
             if (next.endNanos - now <= 0) {
                 next.reject(new ClientResponse.ReadTimedOut());
             } else {
-                inFlight.add(salted(next.id()));
+                inFlight.add(next.id());
                 next.execute();
             }
         }

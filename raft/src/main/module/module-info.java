@@ -34,15 +34,19 @@ module io.balsa.raft {
     // The parts of a node, for Balsa's own modules.
     exports io.balsa.raft.network.client to
             io.balsa.cap,
+            io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.network.connection to
             io.balsa.cap,
             io.balsa.statemachine;
     exports io.balsa.raft.network.peer to
+            io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.network.server to
+            io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.network.wire to
+            io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.client.engine to
             io.balsa.cap,
@@ -96,6 +100,7 @@ module io.balsa.raft {
             io.balsa.statemachine;
     // Puts nodes together; applications use RaftGroup.
     exports io.balsa.raft.assembly to
+            io.balsa.spring,
             io.balsa.statemachine;
     // Which calls the methods of generated classes by reflection.
     exports io.balsa.raft.proto to

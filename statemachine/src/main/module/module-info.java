@@ -18,7 +18,8 @@ module io.balsa.statemachine {
     // For its blocking writes.
     exports io.balsa.statemachine.client.engine to
             io.balsa.cap;
-    // Which calls the methods of generated classes by reflection.
+    // Protobuf calls the methods of generated classes by reflection.
     exports io.balsa.statemachine.proto to
-            com.google.protobuf;
+            com.google.protobuf,
+            io.balsa.simulation;
 }

@@ -26,11 +26,16 @@ class PublishedPomsTest {
             .collect(Collectors.toMap(pom -> text(pom, "artifactId"), pom -> pom));
 
     /** The directories of the published artifacts. */
-    private static Stream<String> modules() {
+    static Stream<String> modules() {
         return children(child(ROOT, "modules").orElseThrow(), "module")
                 .map(Node::getTextContent)
                 .filter(module -> !text(pom(module + "/pom.xml"), "properties", "maven.deploy.skip")
                         .equals("true"));
+    }
+
+    static Path jar(String module) {
+        String name = text(pom(module + "/pom.xml"), "artifactId") + "-" + text(ROOT, "version") + ".jar";
+        return Repository.file(module).resolve("target").resolve(name);
     }
 
     private static Element pom(String path) {

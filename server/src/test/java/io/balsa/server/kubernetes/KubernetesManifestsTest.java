@@ -1,5 +1,10 @@
 package io.balsa.server.kubernetes;
 
+import static io.balsa.server.support.Manifests.configurationOfPod;
+import static io.balsa.server.support.Manifests.mountedConfigMap;
+import static io.balsa.server.support.Manifests.outputOf;
+import static io.balsa.server.support.Manifests.parse;
+import static io.balsa.server.support.Manifests.pod;
 import static io.balsa.server.support.YamlTree.at;
 import static io.balsa.server.support.YamlTree.container;
 import static io.balsa.server.support.YamlTree.named;
@@ -91,7 +96,7 @@ class KubernetesManifestsTest {
         assertThat(Stream.of("balsa serve", "livenessProbe", "readinessProbe"))
                 .allMatch(text -> built.contains(text) != isStopped);
         Map<String, Object> objects = parse(built);
-        ServerConfig node = ServerConfig.read(configurationOfPod(objects));
+        ServerConfig node = ServerConfig.read(configurationOfPod(objects, directory));
         assertThat(node.clusterId()).isEqualTo("main-2");
         assertThat(node.clientAddress()).isEqualTo("balsa-1.balsa.team.svc");
         assertThat(node.join()).isEqualTo(!isStopped);
@@ -137,8 +142,8 @@ class KubernetesManifestsTest {
 
     @Test
     void theSpringClientOfThePageHasTheClusterId() throws IOException {
-        String id =
-                ServerConfig.read(configurationOfPod(parse(plainManifest()))).clusterId();
+        String id = ServerConfig.read(configurationOfPod(parse(plainManifest()), directory))
+                .clusterId();
         assertThat(Repository.lines("docs/kubernetes.md")).anyMatch(line -> line.contains("cluster-id: " + id + " "));
     }
 
@@ -197,7 +202,7 @@ class KubernetesManifestsTest {
         Map<String, Object> objects = parse(outputOf(submit(manifest)));
         Object pod = pod(objects);
         Map<String, Object> effect = new TreeMap<>();
-        effect.put("configuration", yaml().loadFromString(Files.readString(configurationOfPod(objects))));
+        effect.put("configuration", yaml().loadFromString(Files.readString(configurationOfPod(objects, directory))));
         effect.put("environment", environment(objects, pod));
         ((Map<?, ?>) container(pod)).keySet().removeAll(List.of("env", "envFrom"));
         named(at(pod, "volumes"), "config").remove("configMap");
@@ -205,20 +210,6 @@ class KubernetesManifestsTest {
         objects.keySet().removeIf(name -> name.startsWith("ConfigMap/"));
         objects.forEach((name, object) -> effect.put(name, at(object, "spec")));
         return effect;
-    }
-
-    /** Runs the part of the pod's command that writes its configuration. */
-    private Path configurationOfPod(Map<String, Object> objects) throws IOException {
-        Path mount = Files.createTempDirectory(directory, "mount");
-        for (Map.Entry<?, ?> file : ((Map<?, ?>) at(objects, mountedConfigMap(objects), "data")).entrySet()) {
-            Files.writeString(mount.resolve((String) file.getKey()), (String) file.getValue());
-        }
-        String start = (String) ((List<?>) at(container(pod(objects)), "args")).get(0);
-        String fill = start.substring(0, start.indexOf(" >/tmp/balsa.yaml")).replace("/etc/balsa", "\"$0\"");
-        return Files.writeString(
-                mount.resolve("filled"),
-                outputOf(Host.run(
-                        List.of("sh", "-c", "HOSTNAME=balsa-1 POD_NAMESPACE=team; " + fill, mount.toString()))));
     }
 
     private static Map<Object, Object> environment(Map<String, Object> objects, Object pod) {
@@ -236,27 +227,7 @@ class KubernetesManifestsTest {
         return variables;
     }
 
-    private static String mountedConfigMap(Map<String, Object> objects) {
-        return "ConfigMap/" + at(named(at(pod(objects), "volumes"), "config"), "configMap", "name");
-    }
-
-    private static Object pod(Map<String, Object> objects) {
-        return at(objects, "StatefulSet/balsa", "spec", "template", "spec");
-    }
-
-    private static Map<String, Object> parse(String manifest) {
-        Map<String, Object> objects = new TreeMap<>();
-        yaml().loadAllFromString(manifest)
-                .forEach(object -> objects.put(at(object, "kind") + "/" + at(object, "metadata", "name"), object));
-        return objects;
-    }
-
     private static Load yaml() {
         return new Load(LoadSettings.builder().build());
-    }
-
-    private static String outputOf(Host.Result result) {
-        assertThat(result.exitCode()).as("%s", result.output()).isZero();
-        return result.output();
     }
 }

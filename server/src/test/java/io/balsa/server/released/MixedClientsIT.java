@@ -187,7 +187,7 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930"})
+    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6"})
     @Tag("full")
     void aNewClientPipelinesWritesToOldServers(String commit) throws Exception {
         ReleasedServer released = ReleasedServer.of(commit);
@@ -203,7 +203,16 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_FORWARDING, WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930"})
+    @ValueSource(
+            strings = {
+                WITHOUT_FORWARDING,
+                WITHOUT_ORDER_CHECK,
+                "ff76745f",
+                "3e736401",
+                "6494c31e",
+                "83ad7930",
+                "d329f2d6"
+            })
     @Tag("full")
     void anOldClientFollowsTheHintOfANewFollower(String commit) {
         ReleasedServer released = ReleasedServer.of(commit);

@@ -21,11 +21,12 @@ import java.util.stream.Stream;
  *   <li>{@code memory.backup} and {@code disk.backup}, if the release has them: backups of an application's groups.
  *   <li>{@code backups} and {@code shop.env}, if the release has them: backups for running hosts, and keys to import under {@code env/}.
  *   <li>{@code balsa.yaml}, if the release has it: the configuration of its servers and their clients.
+ *   <li>{@code my-balsa}, if the release has it: a user's kustomization; see {@link ReleasedDeploymentIT}.
  * </ul>
  */
 record Release(Path directory) {
     /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "d329f2d6";
+    static final String LATEST = "6cdfc01b";
 
     static List<Release> all() {
         try {
@@ -40,7 +41,7 @@ record Release(Path directory) {
     /** Their data has the coordination nodes {@code n1} to {@code n3}. */
     static List<Release> withCluster() {
         return with("expected.json").stream()
-                .filter(release -> Stream.of(withSingleServer(), withWorker(), withLogKinds())
+                .filter(release -> Stream.of(withSingleServer(), withWorker(), withLogKinds(), withKustomization())
                         .noneMatch(others -> others.contains(release)))
                 .toList();
     }
@@ -58,6 +59,11 @@ record Release(Path directory) {
     /** Their data has each kind of log instead, and their {@code balsa.yaml} starts a voter without data. */
     static List<Release> withLogKinds() {
         return with("programs/StoredLogs.java");
+    }
+
+    /** They have no data, and their {@code expected.json} lists names that deployments rely on. */
+    static List<Release> withKustomization() {
+        return with("my-balsa");
     }
 
     static List<Release> withRunningHosts() {

@@ -217,7 +217,7 @@ class ReleasedOperationsIT {
         return metrics(http).map(line -> line.split("[{ ]", 2)[0]);
     }
 
-    private static Stream<String> healthParts(HttpApiClient http) {
+    static Stream<String> healthParts(HttpApiClient http) {
         return metrics(http)
                 .filter(line -> line.startsWith("balsa_health{"))
                 .map(line -> line.replaceAll(".*part=\"([^\"]*)\".*", "$1"));

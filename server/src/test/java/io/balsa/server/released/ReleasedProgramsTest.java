@@ -1,6 +1,7 @@
 package io.balsa.server.released;
 
 import static java.util.Map.entry;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.cap.CapOptions;
 import io.balsa.cap.CapStart;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -56,7 +58,8 @@ class ReleasedProgramsTest {
             Set.of("3e736401/StoredHosts", "6494c31e/StoredStores", "6494c31e/StoredRestores");
 
     /** These take an empty directory instead. */
-    private static final Set<String> WITH_EMPTY_DIRECTORY = Set.of("GrowingGroup", "ImportedStates");
+    private static final Set<String> WITH_EMPTY_DIRECTORY =
+            Set.of("GrowingGroup", "ImportedStates", "DeletedFiles", "ForeignFiles");
 
     /** The data of {@code StoredImports} names this port, which a member that joins may try. */
     private static final int IMPORTED_PORT = 17121;
@@ -108,6 +111,7 @@ class ReleasedProgramsTest {
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("programs")
     void aReleasedProgramRuns(Release release, String file, Path source, @TempDir Path data) throws Exception {
+        assumeTrue(OS.LINUX.isCurrentOs() || !file.equals("DeletedFiles.java"), "it deletes open files, as on Linux");
         ReleasedProgram program = ReleasedProgram.compile(source, classes);
         if (CLIENTS.contains(program.name())) {
             runBesideANode(program);

@@ -131,7 +131,9 @@ class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_PREVIEW, "8b0d93f3", "66cdc909", "ff76745f", "3e736401", "6494c31e", "83ad7930"})
+    @ValueSource(
+            strings = {FIRST_PREVIEW, "8b0d93f3", "66cdc909", "ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6"
+            })
     @Tag("full")
     void theLeaderIsUpdatedFirstAndGoesBackOnce(String commit) throws Exception {
         startReleasedNodes(commit);

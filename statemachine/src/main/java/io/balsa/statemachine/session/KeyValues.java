@@ -1,10 +1,12 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.port.ReadConsistency;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 
 /**
  * The keys and values of the cluster. They outlive the session, unless they have a {@link Lifetime}.
@@ -131,6 +133,11 @@ public interface KeyValues {
     /** Like {@link #put(String, byte[])}. */
     CompletableFuture<Long> putAsync(String key, byte[] value);
 
+    /** Like {@link #put(String, String)}. */
+    default CompletableFuture<Long> putAsync(String key, String text) {
+        return putEncoded(key, text, value -> putAsync(key, value));
+    }
+
     /**
      * Writes a key whose value is deleted by itself.
      *
@@ -149,6 +156,20 @@ public interface KeyValues {
     /** Like {@link #put(String, byte[], Lifetime)}. */
     default CompletableFuture<Long> putAsync(String key, byte[] value, Lifetime lifetime) {
         return CompletableFuture.failedFuture(missing());
+    }
+
+    /** Like {@link #put(String, String, Lifetime)}. */
+    default CompletableFuture<Long> putAsync(String key, String text, Lifetime lifetime) {
+        return putEncoded(key, text, value -> putAsync(key, value, lifetime));
+    }
+
+    private static CompletableFuture<Long> putEncoded(
+            String key, String text, Function<byte[], CompletableFuture<Long>> put) {
+        Optional<String> problem = UnicodeText.problem("the value", text);
+        return problem.isPresent()
+                ? CompletableFuture.failedFuture(
+                        new InvalidRequestException("put '" + key + "' was refused: " + problem.get()))
+                : put.apply(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

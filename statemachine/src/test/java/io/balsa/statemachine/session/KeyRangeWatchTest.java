@@ -223,6 +223,21 @@ class KeyRangeWatchTest {
     }
 
     @Test
+    void stringsAreWrittenAsynchronouslyAsUtf8() {
+        KeyValues values = client.keyValues();
+        long lasting = values.putAsync("strings/lasting", "grüß").join();
+        values.putAsync("strings/expiring", "茶", Lifetime.of(Duration.ofHours(1)))
+                .join();
+
+        assertThat(values.get("strings/lasting").orElseThrow())
+                .extracting(KeyValue::text, KeyValue::revision, KeyValue::remaining)
+                .containsExactly("grüß", lasting, Optional.empty());
+        KeyValue expiring = values.get("strings/expiring").orElseThrow();
+        assertThat(expiring.text()).isEqualTo("茶");
+        assertThat(expiring.remaining()).isPresent();
+    }
+
+    @Test
     void aClientWithoutASessionRefusesAValueThatEndsWithIt() {
         assertThatThrownBy(() -> client.keyValues().put("ending/none", "x", Lifetime.session()))
                 .isInstanceOf(InvalidRequestException.class)

@@ -147,6 +147,8 @@ class RequestChecksTest {
         String reason = "half of a surrogate pair, U+D83D, at index 1";
         assertRefused(() -> session.keyValues().put(HALF, new byte[1]), "the key", reason);
         assertRefused(() -> session.keyValues().put("k", HALF), "the value", reason);
+        assertRefused(session.keyValues().putAsync("k", HALF), "the value", reason);
+        assertRefused(session.keyValues().putAsync("k", HALF, Lifetime.session()), "the value", reason);
         assertRefused(session.keyValues().getAsync(HALF, ReadConsistency.LOCAL), "the key", reason);
         assertRefused(() -> session.counters().get(HALF), reason);
         assertRefused(session.latches().addAsync(HALF, 1), reason);

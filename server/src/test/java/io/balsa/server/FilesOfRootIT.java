@@ -66,6 +66,21 @@ class FilesOfRootIT {
     }
 
     @Test
+    void aWritableAuditLogOfAnotherUserIsUsedWithAWarning() throws IOException {
+        Path log = Files.createFile(temporary.resolve("audit.log"));
+        Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rw-rw-rw-"));
+        Files.writeString(config, Files.readString(config) + "audit: {file: '" + log + "'}\n");
+        try (JarProcess node = serve(AS_SERVICE)) {
+            String ready = node.awaitLine(line -> line.startsWith("ready: "));
+            Cli.runAt(ready.replaceAll(".*clients at ([^,]*),.*", "$1"), "kv", "put", "city", "Oslo")
+                    .succeeded();
+            Cli.Result result = node.terminate();
+            assertThat(result.out() + result.err()).contains("may be able to read the audit log", log.toString());
+        }
+        assertThat(log).content().contains("kv put");
+    }
+
+    @Test
     void aFileThatCannotBeReadIsNotCalledDamaged() throws Exception {
         serveUntilReady(AS_SERVICE);
         Path file = data.resolve("log").resolve("mark");

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.access;
 
 import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import java.util.Set;
  * Only the owner may read them.
  */
 final class AuditFile implements AuditStore {
+    private static final Log LOG = Log.of(AuditFile.class);
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
     private final Path file;
@@ -32,6 +34,19 @@ final class AuditFile implements AuditStore {
         this.maxBytes = maxBytes;
         this.keptFiles = keptFiles;
         openChannel();
+        closeToOthers();
+    }
+
+    /** Only the owner of a file may change its mode, and a volume may have been prepared by another user. */
+    private void closeToOthers() {
+        try {
+            PlatformFiles.setPermissions(file, OWNER_ONLY);
+        } catch (IOException e) {
+            LOG.warn(
+                    "other users may be able to read the audit log, since this node can't change its mode ({}); make"
+                            + " the node's user the owner of the file",
+                    e.getMessage());
+        }
     }
 
     /**
@@ -88,7 +103,6 @@ final class AuditFile implements AuditStore {
         FileChannel opened = PrivateFiles.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         try {
             requireAlone(opened);
-            PlatformFiles.setPermissions(file, OWNER_ONLY);
             size = opened.size();
             channel = opened;
         } catch (IOException | RuntimeException failure) {

@@ -194,7 +194,7 @@ public final class CertificateAuthority {
     }
 
     /** One name of the extension with the hosts of a server. */
-    private static byte[] host(String host) {
+    static byte[] host(String host) {
         if (host.contains(":") || IPV4_ADDRESS.matcher(host).matches()) {
             return Der.tagged(7, false, address(host));
         }

@@ -1,7 +1,11 @@
 package io.balsa.raft.tls;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
@@ -75,8 +79,26 @@ record LoadedFiles(
         // A certificate is withdrawn by a new authority; there is no server to ask.
         parameters.setRevocationEnabled(false);
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(new CertPathTrustManagerParameters(parameters));
+        try {
+            factory.init(new CertPathTrustManagerParameters(parameters));
+        } catch (InvalidAlgorithmParameterException unsupported) {
+            // Conscrypt takes only a key store. With one, other providers would follow the JVM's revocation settings.
+            factory.init(storeOf(authorities));
+        }
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    private static KeyStore storeOf(List<X509Certificate> authorities) throws GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        try {
+            store.load(null, null);
+        } catch (IOException e) {
+            throw new KeyStoreException(e);
+        }
+        for (X509Certificate authority : authorities) {
+            store.setCertificateEntry("authority-" + store.size(), authority);
+        }
+        return store;
     }
 
     private static SSLContext context(KeyManager[] keys, CertificateCheck check) throws GeneralSecurityException {

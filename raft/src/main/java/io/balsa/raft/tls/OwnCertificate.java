@@ -25,10 +25,22 @@ final class OwnCertificate extends X509ExtendedKeyManager {
         this.key = key;
     }
 
-    /** The JDK asks for each kind of key that the other side knows. It may add the kind of the signature, as in EC_RSA. */
+    /** The provider asks for each type of key that the other side supports. */
     private String choose(String... keyTypes) {
         String own = chain.get(0).getPublicKey().getAlgorithm();
-        return Stream.of(keyTypes).anyMatch(type -> type.equals(own) || type.startsWith(own + "_")) ? ALIAS : null;
+        return Stream.of(keyTypes).map(OwnCertificate::algorithmOf).anyMatch(own::equals) ? ALIAS : null;
+    }
+
+    /**
+     * The JDK may add the issuer's algorithm, as in {@code EC_RSA}. Bouncy Castle adds the curve, as in
+     * {@code EC/secp256r1}, which it then checks itself. In TLS 1.2 it names the key exchange instead.
+     */
+    private static String algorithmOf(String keyType) {
+        return switch (keyType) {
+            case "ECDHE_ECDSA" -> "EC";
+            case "ECDHE_RSA", "DHE_RSA" -> "RSA";
+            default -> keyType.split("[_/]", 2)[0];
+        };
     }
 
     @Override

@@ -49,8 +49,8 @@ class CertificateAuthorityTest {
         assertThat(certificate.getBasicConstraints()).isEqualTo(-1);
         assertThat(certificate.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
         assertThat(certificate.getSubjectAlternativeNames())
-                .extracting(name -> String.valueOf(name.get(1)))
-                .containsExactly("n1.example", "10.0.0.7", "0:0:0:0:0:0:0:1");
+                .extracting(name -> String.valueOf(name.get(1)).replace("0:0:0:0:0:0:0:1", "::1"))
+                .containsExactly("n1.example", "10.0.0.7", "::1");
         assertThat(certificate.getNotBefore().toInstant()).isEqualTo(YESTERDAY.truncatedTo(ChronoUnit.SECONDS));
         assertThat(certificate.getNotAfter().toInstant()).isEqualTo(NEXT_YEAR.truncatedTo(ChronoUnit.SECONDS));
     }

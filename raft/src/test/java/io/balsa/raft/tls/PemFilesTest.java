@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.balsa.testrules.ProviderJvm;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -51,8 +52,8 @@ class PemFilesTest {
     @Test
     void readsTheKeysOfCertManager() throws GeneralSecurityException, IOException {
         KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
-        // The format is the same for all sizes, and larger primes take seconds to find.
-        rsa.initialize(1024);
+        // The format is the same for all sizes, and larger primes take seconds to find. FIPS approves no small key.
+        rsa.initialize(ProviderJvm.BOUNCY_CASTLE_APPROVED_ONLY.isCurrent() ? 2048 : 1024);
         KeyPair pair = rsa.generateKeyPair();
         RSAPrivateCrtKey key = (RSAPrivateCrtKey) pair.getPrivate();
         byte[] numbers = Der.sequence(Stream.of(

@@ -34,7 +34,8 @@ public final class PemTls {
             trusted.setCertificateEntry("authority", certificate(certificates.resolve("authority.pem")));
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
-            KeyStore own = KeyStore.getInstance("PKCS12");
+            // PKCS #12 would encrypt the key by an algorithm that FIPS providers lack.
+            KeyStore own = KeyStore.getInstance("JKS");
             own.load(null, null);
             if (!client.isEmpty()) {
                 String pem = Files.readString(certificates.resolve(client + "-key.pem"));

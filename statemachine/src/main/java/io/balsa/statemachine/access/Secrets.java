@@ -27,7 +27,11 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /** Hashes a new password, slowly and with a new salt. */
+    /**
+     * Hashes a new password, slowly and with a new salt.
+     *
+     * @throws IllegalArgumentException if the JVM's security provider rejects the password
+     */
     public static PasswordHash hash(String password) {
         byte[] salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
@@ -49,7 +53,11 @@ public final class Secrets {
                 .build();
     }
 
-    /** Whether a hash is that of this password. Slow, and equally slow for each password. */
+    /**
+     * Whether a hash is that of this password. Slow, and equally slow for each password.
+     *
+     * @throws IllegalArgumentException if the JVM's security provider rejects the password
+     */
     public static boolean matches(PasswordHash hash, String password) {
         byte[] expected = hash.getHash().toByteArray();
         return MessageDigest.isEqual(
@@ -64,6 +72,12 @@ public final class Secrets {
                     .getEncoded();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has PBKDF2 with HMAC-SHA-512", e);
+        } catch (AssertionError unapproved) {
+            // This is how Bouncy Castle rejects a short password in its approved-only mode.
+            throw new IllegalArgumentException(
+                    "the JVM's security provider rejects the password (" + unapproved.getMessage()
+                            + "); use a longer one",
+                    unapproved);
         } finally {
             description.clearPassword();
         }

@@ -68,7 +68,7 @@ final class Logins implements AutoCloseable {
     }
 
     Logins(NodeId node) {
-        this(node, Secrets::matches);
+        this(node, Logins::matches);
     }
 
     Logins(NodeId node, BiPredicate<PasswordHash, String> slowCheck) {
@@ -135,6 +135,14 @@ final class Logins implements AutoCloseable {
                     hashing);
         } catch (RejectedExecutionException full) {
             return refused("this node has " + MAX_WAITING + " other passwords to check", true);
+        }
+    }
+
+    private static boolean matches(PasswordHash hash, String password) {
+        try {
+            return Secrets.matches(hash, password);
+        } catch (IllegalArgumentException rejected) {
+            throw new ClientRefusedException(rejected.getMessage());
         }
     }
 

@@ -52,9 +52,8 @@ final class TlsAcceptor extends ChannelInboundHandlerAdapter {
             // The message of Netty has all the bytes.
             return "it sent bytes that are not TLS";
         }
-        String message = TlsFailure.messageOf(failure);
-        return message.contains("Empty client certificate chain")
+        return TlsFailure.isWithoutCertificate(failure)
                 ? "it has no certificate, which this port demands"
-                : "TLS failed: " + message;
+                : "TLS failed: " + TlsFailure.messageOf(failure);
     }
 }

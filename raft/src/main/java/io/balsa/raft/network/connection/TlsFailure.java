@@ -5,10 +5,17 @@ import io.netty.handler.ssl.SslClosedEngineException;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** Finds the reason for which TLS failed on a connection. */
 final class TlsFailure {
+    // Providers report these failures only in their messages: first the JDK's, then Bouncy Castle's and Conscrypt's.
+    private static final Pattern REJECTED_BY_PEER = Pattern.compile(
+            "Received fatal alert.*certificate|AlertReceived: \\w*certificate|(TLSV1|SSLV3)_\\w*CERTIFICATE");
+    private static final Pattern NO_CERTIFICATE = Pattern.compile(
+            "Empty client certificate chain|Alert: certificate_required|PEER_DID_NOT_RETURN_A_CERTIFICATE");
+
     private TlsFailure() {}
 
     /** The own check of the other side's certificate failed. */
@@ -18,10 +25,12 @@ final class TlsFailure {
 
     /** The other side refuses the own certificate, or its absence. Its alert does not say why. */
     static boolean isRefusal(Throwable failure) {
-        return find(failure, SSLException.class)
-                .map(cause -> String.valueOf(cause.getMessage()))
-                .filter(message -> message.contains("Received fatal alert") && message.contains("certificate"))
-                .isPresent();
+        return isOfTls(failure) && REJECTED_BY_PEER.matcher(messageOf(failure)).find();
+    }
+
+    /** The other side has presented no certificate, although this side requires one. */
+    static boolean isWithoutCertificate(Throwable failure) {
+        return NO_CERTIFICATE.matcher(messageOf(failure)).find();
     }
 
     /** The other side sends plain text. */
@@ -45,7 +54,7 @@ final class TlsFailure {
                 || messageOf(failure).contains("AEAD cipher fragment (2)");
     }
 
-    /** The message of the JDK. */
+    /** The message of the provider. */
     static String messageOf(Throwable failure) {
         return find(failure, SSLException.class).map(Throwable::getMessage).orElseGet(failure::toString);
     }

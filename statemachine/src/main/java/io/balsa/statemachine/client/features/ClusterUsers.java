@@ -14,6 +14,7 @@ import io.balsa.statemachine.proto.AccessList;
 import io.balsa.statemachine.proto.AddToken;
 import io.balsa.statemachine.proto.ChangeAccess;
 import io.balsa.statemachine.proto.ListAccess;
+import io.balsa.statemachine.proto.PasswordHash;
 import io.balsa.statemachine.proto.Right;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Users;
@@ -81,7 +82,7 @@ public final class ClusterUsers implements Users {
                 .setName(name)
                 .addAllRoles(roles)
                 .setByCertificate(byCertificate);
-        password.ifPresent(secret -> user.setPassword(Secrets.hash(notEmpty(secret))));
+        password.ifPresent(secret -> user.setPassword(hashOf(secret)));
         change("add user '" + name + "'", ChangeAccess.newBuilder().setAddUser(user));
     }
 
@@ -92,14 +93,18 @@ public final class ClusterUsers implements Users {
                 ChangeAccess.newBuilder()
                         .setSetPassword(io.balsa.statemachine.proto.User.newBuilder()
                                 .setName(name)
-                                .setPassword(Secrets.hash(notEmpty(password)))));
+                                .setPassword(hashOf(password))));
     }
 
-    private static String notEmpty(String password) {
+    private static PasswordHash hashOf(String password) {
         if (password.isEmpty()) {
             throw new InvalidRequestException("the password is empty");
         }
-        return password;
+        try {
+            return Secrets.hash(password);
+        } catch (IllegalArgumentException rejected) {
+            throw new InvalidRequestException(rejected.getMessage());
+        }
     }
 
     @Override

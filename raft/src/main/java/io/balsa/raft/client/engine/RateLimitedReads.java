@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  *
  * <p>A queue that still overflows after a whole timeout is overloaded: no order can serve all its reads, and
  * the order of arrival serves each one late, when its caller may have given up. So every other read that it admits goes
- * first. The others then wait twice as long, but none starves. Owned by the loop.
+ * first. The others then wait twice as long, but none starves. That halves the queue's capacity, so it ends one timeout
+ * after the last overflow: a fixed number of callers may never let the queue run empty. Owned by the loop.
  */
 final class RateLimitedReads {
     /** Older servers don't name the rate, so their reads retry in no order. */
@@ -37,8 +38,8 @@ final class RateLimitedReads {
         final long sinceNanos;
         long sweptNanos;
 
-        /** Stays set until the queue is empty, which discards the backlog. */
-        boolean isOverloaded;
+        /** The overload ends at this time, one timeout after the last overflow. */
+        long overloadEndNanos;
 
         /** Whether the last read that was admitted went first. */
         boolean wasOvertaken;
@@ -46,6 +47,7 @@ final class RateLimitedReads {
         Backlog(long nowNanos) {
             sinceNanos = nowNanos;
             sweptNanos = nowNanos;
+            overloadEndNanos = nowNanos;
         }
 
         /** Removes the reads that were cancelled or have ended. The search takes a small share of the loop's time. */
@@ -102,9 +104,10 @@ final class RateLimitedReads {
         // would wait for nearly its whole timeout, and many in vain.
         boolean isStanding = nowNanos - backlog.sinceNanos >= read.timeoutNanos;
         if (isStanding && CallQueue.isTooLate(spareNanos, restNanos)) {
-            backlog.isOverloaded = true;
+            backlog.overloadEndNanos = nowNanos + read.timeoutNanos;
         }
-        if (backlog.isOverloaded) {
+        boolean isOverloaded = backlog.overloadEndNanos - nowNanos > 0;
+        if (isOverloaded) {
             spareNanos -= ahead * backlog.intervalNanos;
         }
         if (ahead > 0 && (spareNanos < 0 || (isStanding && CallQueue.isTooLate(spareNanos, restNanos)))) {
@@ -114,7 +117,7 @@ final class RateLimitedReads {
             return false;
         }
         read.wasQueued = true;
-        backlog.wasOvertaken = backlog.isOverloaded && !backlog.wasOvertaken;
+        backlog.wasOvertaken = isOverloaded && !backlog.wasOvertaken;
         if (backlog.wasOvertaken) {
             backlog.reads.addFirst(read);
         } else {

@@ -18,6 +18,15 @@ final class AdmittedRequests {
     /** So many small keep-alives and releases of each client are admitted whatever the other clients hold. */
     private static final int GUARANTEED_REQUESTS = 2;
 
+    /** The tables hold so many requests without growing. */
+    private static final int INITIAL_REQUESTS = (int) (PrimitiveTables.CAPACITY * PrimitiveTables.LOAD_FACTOR);
+
+    /** The charge of a request also covers its slots in tables that have grown for so many times as many. */
+    private static final int MAX_OVERSIZE = 4;
+
+    /** The tables shrink only after so many checks, so that a client with frequent bursts need not grow them again. */
+    static final int QUIET_CHECKS = 4;
+
     private final ClientCapacity capacity;
     private final int maxPerKind;
     private final Long2ObjectHashMap<ClientRequest> requests =
@@ -29,6 +38,12 @@ final class AdmittedRequests {
     /** On a shared connection, the group of each request that is no command, since a read may run again later. */
     private final Long2ObjectHashMap<RaftService> groups =
             new Long2ObjectHashMap<>(PrimitiveTables.CAPACITY, PrimitiveTables.LOAD_FACTOR);
+
+    /** The highest number of requests since the tables have shrunk. */
+    private int grownTo;
+
+    /** The number of checks since the tables were last needed at their size. */
+    private int quietChecks;
 
     AdmittedRequests(ClientCapacity capacity, int maxPerKind) {
         this.capacity = capacity;
@@ -52,6 +67,10 @@ final class AdmittedRequests {
         }
         requests.put(salted(id), request);
         counts[kind.place()]++;
+        grownTo = Math.max(grownTo, requests.size());
+        if (!isOversized()) {
+            quietChecks = 0;
+        }
         return Optional.empty();
     }
 
@@ -86,6 +105,21 @@ final class AdmittedRequests {
 
     boolean isEmpty() {
         return requests.isEmpty();
+    }
+
+    /** Whether the tables take more heap than the connection and its requests are charged. */
+    boolean isOversized() {
+        return grownTo > INITIAL_REQUESTS && grownTo >= requests.size() * MAX_OVERSIZE;
+    }
+
+    /** Called periodically while the tables are {@linkplain #isOversized oversized}. */
+    void shrinkIfQuiet() {
+        if (isOversized() && ++quietChecks >= QUIET_CHECKS) {
+            requests.compact();
+            groups.compact();
+            grownTo = requests.size();
+            quietChecks = 0;
+        }
     }
 
     /** Visits the requests in the order of their ids. */

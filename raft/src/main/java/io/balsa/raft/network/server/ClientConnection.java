@@ -87,7 +87,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private IncomingFrame incoming;
     /** The commands of the current read that the service does not have yet; null if there are none. */
     private GatheredCommands gatheredCommands;
-    /** Null until a read has to wait. */
+    /** Null unless a read has had to wait recently. */
     private WaitingReads waiting;
     /** The charge of responses that were taken from the queue and are not written yet. */
     private long leavingBytes;
@@ -181,6 +181,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             FrameChecks.require(size <= IncomingFrame.SMALL_BYTES, "an overlong name of a group");
             submitGathered();
             service = groups.select(frame.getSelectGroup());
+            if (groups.hasGrown()) {
+                scheduleCheck();
+            }
             return;
         }
         if (frame.hasKeepAlive()) {
@@ -458,6 +461,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             capacity.requests().release(requestBytes);
             releaseLeaving();
         }
+        if (pending.isOversized()) {
+            scheduleCheck();
+        }
         closeWhenDone();
     }
 
@@ -500,9 +506,22 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         isCheckScheduled = false;
         boolean isReceiving = incoming != null && incoming.check();
         boolean isWaiting = waiting != null && waiting.check();
+        if (!isWaiting) {
+            // Its queues never shrink.
+            waiting = null;
+        }
         writer.check().ifPresent(this::disconnect);
-        if (isReceiving || isWaiting || writer.hasUnsent()) {
+        if (isReceiving
+                || isWaiting
+                || writer.hasUnsent()
+                || pending.isOversized()
+                || (groups != null && groups.hasGrown())) {
             scheduleCheck();
+        }
+        // Last, since these allocate, and a full heap must not stop the checks.
+        pending.shrinkIfQuiet();
+        if (groups != null) {
+            groups.forgetUnused();
         }
     }
 

@@ -161,7 +161,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
     /**
      * Called periodically.
      *
-     * @return whether it must be called again
+     * @return whether it must be called again; otherwise the caller may discard this object
      */
     boolean check() {
         for (Read read : reserving) {
@@ -180,7 +180,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
             rejectAll();
         }
         advance();
-        return !dropped.isEmpty() || !deferred.isEmpty() || !reserving.isEmpty();
+        return !dropped.isEmpty() || !deferred.isEmpty() || !reserving.isEmpty() || isInTurn;
     }
 
     private void rejectAll() {

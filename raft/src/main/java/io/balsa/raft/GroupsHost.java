@@ -52,6 +52,7 @@ import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.directory.DataDirectory;
 import io.balsa.raft.storage.directory.GroupFiles;
 import io.balsa.raft.storage.directory.GroupLayout;
+import io.balsa.raft.storage.directory.RecreatedDirectory;
 import io.balsa.raft.storage.directory.StateKind;
 import io.balsa.raft.storage.log.SharedGroupLogs;
 import io.balsa.raft.storage.metadata.KnownMembersFile;
@@ -155,6 +156,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         this.parts = parts;
         this.eachGroup = description.eachGroup;
         HostAndPort own = members.get(description.id);
+        settings.dataDirectory().ifPresent(RecreatedDirectory::setAsideHost);
         settings.dataDirectory().ifPresent(HostDamage::requireSharedLog);
         NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(GroupLayout::logsOf));
         settings.dataDirectory().ifPresent(path -> parts.keep("lock of the groups", DataDirectory.lockGroups(path)));
@@ -718,7 +720,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             OpenParts own, String group, NodeId id, Duration electionTimeout, Consumer<DataDirectory> onOpened) {
         Path path = directoryOf(group).orElseThrow();
         SharedGroupLogs logs = files.orElseThrow().logs();
-        if (!Files.exists(path) && logs.has(group)) {
+        if (logs.has(group) && RecreatedDirectory.isLost(path)) {
             throw new StorageException(description.nameOf(group) + " has lost its directory " + path
                     + ". To give up the whole group and free its name, call delete(\"" + group + "\"). To keep it, "
                     + description.wayOut());

@@ -127,6 +127,13 @@ class DeletedFilesTest {
         Files.move(temporary.resolve(id), temporary.resolve(id + "-aside"));
     }
 
+    /** A node that has lost its whole directory sets aside what it has written since. */
+    private void setAsideUnlessLost(String id, String deleted) throws IOException {
+        if (!deleted.isEmpty()) {
+            setAside(id);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"n2, log", "n1 n2 n3, log", "n1 n2 n3, ''"})
     void serversRejoinOneAtATimeAndLoseNothing(String names, String directory) throws IOException {
@@ -148,7 +155,7 @@ class DeletedFilesTest {
 
         for (String id : ids) {
             servers.get(id).close();
-            setAside(id);
+            setAsideUnlessLost(id, directory);
             serve("shop", id);
             await().until(servers.get(id).node()::mustStartAgain);
             servers.get(id).close();
@@ -238,7 +245,7 @@ class DeletedFilesTest {
 
         for (String id : IDS) {
             hosts.get(id).close();
-            setAside(id);
+            setAsideUnlessLost(id, directory);
             openHost(id);
             balsa("host replace " + id).succeeded();
         }

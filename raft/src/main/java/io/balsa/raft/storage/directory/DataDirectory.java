@@ -38,7 +38,7 @@ import java.util.function.Function;
  *
  * <p>{@code node.properties} ({@link DirectoryIdentity}) is written last when a directory is formatted. If it exists, a missing log or
  * vote is an error and never a new node. If it is missing, the rest must be empty: it was left by an interrupted format, which is
- * repeated.
+ * repeated. {@link RecreatedDirectory} first empties a directory that was deleted while its node ran.
  */
 public final class DataDirectory implements MarkedDirectory, AutoCloseable {
     static final String LOG = "log";
@@ -70,7 +70,23 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * @throws DataDirectoryException if it is in use, belongs to another node, is damaged, or can't be written
      */
     public static DataDirectory open(Path directory, String clusterId, NodeId nodeId) {
+        return open(directory, clusterId, nodeId, false, 0, DataDirectory::lockForStart);
+    }
+
+    /** Like {@link #open}, for a tool. It rejects a directory that was recreated, and moves nothing in it. */
+    public static DataDirectory openStopped(Path directory, String clusterId, NodeId nodeId) {
         return open(directory, clusterId, nodeId, false, 0, DirectoryLock::forNode);
+    }
+
+    private static DirectoryLock lockForStart(Path directory) {
+        DirectoryLock lock = DirectoryLock.forNode(directory);
+        try {
+            RecreatedDirectory.setAsideNode(directory);
+            return lock;
+        } catch (RuntimeException failure) {
+            DurableFiles.closeAfter(failure, lock::close);
+            throw failure;
+        }
     }
 
     /**
@@ -97,7 +113,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * id.
      */
     public static DataDirectory openByName(Path directory, String clusterId, NodeId name) {
-        return open(directory, clusterId, name, true, 0, DirectoryLock::forNode);
+        return open(directory, clusterId, name, true, 0, DataDirectory::lockForStart);
     }
 
     private static DataDirectory open(
@@ -125,7 +141,8 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
             if (!Files.exists(DirectoryIdentity.fileIn(directory))) {
                 opened.format(clusterId, nodeId, promiseMillis);
             }
-            opened.identity = DirectoryIdentity.open(directory, clusterId, nodeId, byName);
+            opened.identity =
+                    DirectoryIdentity.open(directory, clusterId, nodeId, byName, opened.restartFiles::isLogDeleted);
             opened.checkNothingIsMissing();
             PrivateFiles.warnIfOpenToOthers(directory);
             return opened;

@@ -8,6 +8,7 @@ import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.storage.DataEncryption;
 import io.balsa.raft.storage.KeyUses;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -54,12 +56,14 @@ final class DirectoryIdentity {
     private static final String STARTS_KEY = "marked-starts";
 
     private final Path directory;
+    private final BooleanSupplier isLogDeleted;
 
     /** The content of the file. */
     private volatile Map<String, String> content;
 
-    private DirectoryIdentity(Path directory, Map<String, String> content) {
+    private DirectoryIdentity(Path directory, BooleanSupplier isLogDeleted, Map<String, String> content) {
         this.directory = directory;
+        this.isLogDeleted = isLogDeleted;
         this.content = content;
     }
 
@@ -101,8 +105,9 @@ final class DirectoryIdentity {
      * @param byName whether the owner may have come back under this name; its id is {@link #nodeId()} then
      * @throws DataDirectoryException if the file is damaged, or another node owns the directory
      */
-    static DirectoryIdentity open(Path directory, String clusterId, NodeId nodeId, boolean byName) {
-        DirectoryIdentity identity = new DirectoryIdentity(directory, read(directory));
+    static DirectoryIdentity open(
+            Path directory, String clusterId, NodeId nodeId, boolean byName, BooleanSupplier isLogDeleted) {
+        DirectoryIdentity identity = new DirectoryIdentity(directory, isLogDeleted, read(directory));
         identity.checkIsWhole();
         identity.checkOwner(clusterId, nodeId, byName);
         return identity;
@@ -189,6 +194,11 @@ final class DirectoryIdentity {
     /** Whether the file says that the directory holds a shared log. Checks nothing. */
     static boolean peekIsOfGroups(Path directory) {
         return LOG_OF_GROUPS.equals(peek(directory).get(LOG_KEY));
+    }
+
+    /** Whether the file is missing, or has marks. Earlier versions put it back into a deleted directory with a mark. */
+    static boolean isMissingOrMarked(Path directory) {
+        return Files.notExists(fileIn(directory)) || peek(directory).containsKey(STARTS_KEY);
     }
 
     private static Map<String, String> peek(Path directory) {
@@ -329,7 +339,10 @@ final class DirectoryIdentity {
     private void replace(Map<String, String> changed) {
         changed.put(FORMAT_KEY, Integer.toString(formatOf(changed)));
         try {
-            IdentityFile.write(fileIn(directory), changed);
+            // If a second process has formatted the deleted directory, the old identity must not vouch for its log.
+            if (!isLogDeleted.getAsBoolean()) {
+                IdentityFile.write(fileIn(directory), changed);
+            }
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
         }

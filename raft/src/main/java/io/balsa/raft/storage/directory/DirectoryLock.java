@@ -23,7 +23,7 @@ import java.nio.file.Path;
  * <p>A host locks the directories of all its groups with one file beside them, so that it needs no file descriptor per group.
  */
 final class DirectoryLock implements AutoCloseable {
-    private static final String FILE = "lock";
+    static final String FILE = "lock";
     static final String FILE_OF_GROUPS = "groups.lock";
 
     /** Null for the directory of a group, which the lock of its host covers. */

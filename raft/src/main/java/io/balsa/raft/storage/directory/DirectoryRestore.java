@@ -30,6 +30,13 @@ final class DirectoryRestore {
         DirectoryOfNewCluster.requireEmpty(target);
         try {
             DurableFiles.createDirectories(target);
+            // First, so that an interrupted copy is not taken for a recreated directory. It has no promise: all servers
+            // of the former cluster are gone, so no leader's lease relies on one.
+            saveTerm(
+                    FileHardStateStorage.open(backup.resolve(DataDirectory.HARD_STATE))
+                            .load(),
+                    leastTerm,
+                    target);
             for (String name :
                     List.of(MembersFile.FOUNDERS, StateKind.FILE, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
                 if (Files.exists(backup.resolve(name))) {
@@ -42,12 +49,6 @@ final class DirectoryRestore {
                         GroupLayout.storeOf(target).store().getParent());
             }
             DirectoryOfNewCluster.acceptOnly(storeIds, target, nodeId);
-            // Without a promise: all servers of the former cluster are gone, so no leader's lease relies on one.
-            saveTerm(
-                    FileHardStateStorage.open(backup.resolve(DataDirectory.HARD_STATE))
-                            .load(),
-                    leastTerm,
-                    target);
             DurableFiles.forceDirectory(target);
             // Last, because a directory that has a log but no node.properties is refused. So an interrupted copy can't
             // be

@@ -122,9 +122,10 @@ public final class GroupFiles {
 
     /** The entries of a host that has lost its shared log; otherwise none. */
     public static List<byte[]> entriesWithoutLog(Path directory) {
+        Path logs = GroupLayout.logsOf(directory);
         Path catalog = directory.resolve(CATALOG);
         return Files.exists(catalog)
-                        && Files.notExists(GroupLayout.logsOf(directory).resolve(DataDirectory.LOG))
+                        && (Files.notExists(logs.resolve(DataDirectory.LOG)) || RecreatedDirectory.isLost(logs))
                 ? groupsIn(catalog).stream()
                         .map(group -> read(entryFile(catalog, group)))
                         .toList()
@@ -239,6 +240,11 @@ public final class GroupFiles {
             groupsIn(restores).forEach(group -> orders.put(group, read(entryFile(restores, group))));
         }
         return orders;
+    }
+
+    static boolean hasRestoreOrders(Path directory) {
+        Path restores = directory.resolve(RESTORES);
+        return Files.isDirectory(restores) && !groupsIn(restores).isEmpty();
     }
 
     /** The order to restore a group, in a host's data directory. */

@@ -41,6 +41,17 @@ final class OwnFileNames {
                 .toList();
     }
 
+    /** The entries with a name that the directory of one node uses, without temporary files. */
+    static List<Path> ofNodeIn(Path directory) throws IOException {
+        return entriesOf(directory).stream()
+                .filter(entry -> entry.getFileName().toString().matches(OF_NODE))
+                .toList();
+    }
+
+    static boolean isOfHost(Path entry) {
+        return entry.getFileName().toString().matches(OF_HOST);
+    }
+
     private static boolean isOwn(Path entry) {
         return NAMES.matcher(entry.getFileName().toString()).matches();
     }

@@ -83,8 +83,12 @@ final class RestartFiles {
      * back without the votes since, so the node must halt at its next vote.
      */
     void recreateDirectories() {
-        if (!Files.exists(directory)
-                && logOwner.logFiles.filter(NeededLogFiles::isDeleted).isEmpty()) {
+        RestartFiles owner = logOwner;
+        if (owner.isLogDeleted()) {
+            // It tells the next start that the other files are from a running node; see RecreatedDirectory.
+            owner.recreate(owner.directory);
+            owner.recreate(owner.directory.resolve(DataDirectory.LOG));
+        } else if (!Files.exists(directory)) {
             return;
         }
         recreate(directory);
@@ -94,6 +98,11 @@ final class RestartFiles {
         if (store.lost().isPresent()) {
             recreate(GroupLayout.storeOf(directory).store().getParent());
         }
+    }
+
+    /** Whether this directory's own log is certainly deleted. */
+    boolean isLogDeleted() {
+        return logFiles.filter(NeededLogFiles::isDeleted).isPresent();
     }
 
     private void recreate(Path needed) {

@@ -85,7 +85,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     private DataDirectory open(Path path, DataDirectory.Identity of, EncryptionKeys keys) {
         DataDirectory opened = isOnRunningHost
                 ? DataDirectory.openOfGroup(path, of.clusterId(), NodeId.of(of.nodeId()))
-                : DataDirectory.open(path, of.clusterId(), NodeId.of(of.nodeId()));
+                : DataDirectory.openStopped(path, of.clusterId(), NodeId.of(of.nodeId()));
         closers.push(opened::close);
         return opened.useKeysToRead(keys);
     }

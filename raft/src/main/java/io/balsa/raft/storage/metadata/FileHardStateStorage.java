@@ -29,6 +29,7 @@ public final class FileHardStateStorage implements HardStateStorage {
     private final Path promiseFile;
     private final Path foundersFile;
     private final Syncer syncer;
+    private final boolean hadPromise;
     private Runnable beforeSave = () -> {};
     private StorageException failure;
 
@@ -37,6 +38,7 @@ public final class FileHardStateStorage implements HardStateStorage {
         this.promiseFile = file.resolveSibling(PromiseFile.NAME);
         this.foundersFile = file.resolveSibling(MembersFile.FOUNDERS);
         this.syncer = syncer;
+        this.hadPromise = Files.exists(promiseFile);
     }
 
     /**
@@ -125,6 +127,10 @@ public final class FileHardStateStorage implements HardStateStorage {
     @Override
     public void savePromiseMillis(long millis) {
         checkNotFailed();
+        if (hadPromise && Files.notExists(promiseFile)) {
+            // It would make a deleted directory look damaged. Without it, a restart keeps the longest promise.
+            return;
+        }
         try {
             PromiseFile.write(promiseFile, millis, syncer);
         } catch (IOException e) {

@@ -146,9 +146,9 @@ class RestartFilesTest {
         assertThat(snapshot()).exists();
 
         close();
-        assertThatThrownBy(() -> open(LogStorageKind.SEGMENT)).hasMessageContaining("it has a term and vote");
-        Files.delete(data.resolve("hard-state"));
-        assertThatThrownBy(() -> open(LogStorageKind.SEGMENT)).hasMessageContaining("it has a snapshot");
+        open(LogStorageKind.SEGMENT);
+        assertThat(directory.openHardState().load()).isEqualTo(HardState.INITIAL);
+        assertThat(snapshots.latest()).isEmpty();
     }
 
     @Test

@@ -117,7 +117,7 @@ final class SurvivingNode {
 
     private SnapshotMetadata replay(StateMachine state) {
         NodeId node = NodeId.of(identity.nodeId());
-        try (DataDirectory opened = DataDirectory.open(directory, identity.clusterId(), node);
+        try (DataDirectory opened = DataDirectory.openStopped(directory, identity.clusterId(), node);
                 LogStorage log = opened.useKeysToRead(keys).openLog();
                 FileSnapshotStorage snapshots = opened.openSnapshots()) {
             return StoppedReplay.replay(snapshots, log, state, Configuration.of(List.of(node)))

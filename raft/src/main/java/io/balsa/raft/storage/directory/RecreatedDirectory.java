@@ -1,0 +1,162 @@
+package io.balsa.raft.storage.directory;
+
+import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.storage.files.DurableFiles;
+import io.balsa.raft.storage.log.SegmentFiles;
+import io.balsa.raft.storage.metadata.PromiseFile;
+import io.balsa.raft.storage.snapshot.SnapshotFiles;
+import io.balsa.raft.storage.store.StoreDirectory;
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Turns a data directory that was deleted under a running node into an empty one, at the next start.
+ *
+ * <p>Such a node goes on serving, and writes votes, segments, snapshots and more to a directory that it creates again.
+ * But it never writes the files that only a format or a start creates. A directory with none of these has lost
+ * everything, while one with any of them is damaged. Whatever the node has written since is moved aside, because a
+ * snapshot may be the last copy of the state. The format then draws a new store id, for which the peers reject the old
+ * node id, as after any lost disk.
+ */
+public final class RecreatedDirectory {
+    private static final Log LOG = Log.of(RecreatedDirectory.class);
+
+    private static final List<String> CREATED_BY_START =
+            List.of(PromiseFile.NAME, StateKind.FILE, DataDirectory.LOG + "/" + SegmentFiles.MARK);
+
+    private static final String SEGMENTS = "*.{segment,cq4,cq4t,spare}";
+    private static final String SNAPSHOTS = "{*.snapshot,*.snapshot.*,incoming.*}";
+    private static final String CHECKPOINTS = "{checkpoint-*,incoming-*,received-*,replaced}";
+
+    private RecreatedDirectory() {}
+
+    /** Whether a directory is missing, or has at most what a running node writes. A file in doubt counts as present. */
+    public static boolean isLost(Path directory) {
+        return CREATED_BY_START.stream().map(directory::resolve).allMatch(Files::notExists)
+                && DirectoryIdentity.isMissingOrMarked(directory);
+    }
+
+    /** Empties the locked directory of a node, if it was recreated. */
+    static void setAsideNode(Path directory) {
+        try {
+            if (isLost(directory)) {
+                moveAside(directory, leftoversOfNode(directory));
+            }
+        } catch (IOException e) {
+            throw DirectoryFailures.notWritable(directory, e);
+        }
+    }
+
+    /** Empties the directory of a host of many groups, if all of it was recreated. */
+    // The lock only keeps other processes out.
+    @SuppressWarnings("try")
+    public static void setAsideHost(Path host) {
+        Path logs = GroupLayout.logsOf(host);
+        try {
+            if (leftoversOfHost(host).isEmpty()) {
+                return;
+            }
+            DurableFiles.createDirectories(logs);
+            try (DirectoryLock lock = DirectoryLock.forNode(logs)) {
+                moveAside(host, leftoversOfHost(host));
+            }
+        } catch (IOException e) {
+            throw DirectoryFailures.notWritable(host, e);
+        }
+    }
+
+    /** The directories stay, since they may be mount points. The evidence comes last, so that it outlasts a crash. */
+    private static List<Path> leftoversOfNode(Path directory) throws IOException {
+        Path log = directory.resolve(DataDirectory.LOG);
+        Path snapshots = directory.resolve(DataDirectory.SNAPSHOTS);
+        Path store = GroupLayout.storeOf(directory).store();
+        List<Path> metadata = OwnFileNames.ofNodeIn(directory).stream()
+                .filter(file -> Files.isRegularFile(file) && !file.endsWith(DirectoryLock.FILE))
+                .toList();
+        List<Path> leftovers = new ArrayList<>();
+        // A user may have brought a snapshot or a store, but a running node puts these only beside both directories.
+        if (!metadata.isEmpty() || (Files.isDirectory(log) && Files.isDirectory(snapshots))) {
+            leftovers.addAll(list(snapshots, SNAPSHOTS));
+            leftovers.addAll(list(store.getParent(), CHECKPOINTS));
+            leftovers.addAll(list(store, "*"));
+        }
+        leftovers.addAll(list(log, SEGMENTS));
+        leftovers.addAll(metadata);
+        return leftovers;
+    }
+
+    /** None unless the host was recreated. Data that was restored since is never among them. */
+    private static List<Path> leftoversOfHost(Path host) throws IOException {
+        Path logs = GroupLayout.logsOf(host);
+        if (!Files.notExists(host.resolve(DirectoryLock.FILE_OF_GROUPS))
+                || !isLost(logs)
+                || GroupFiles.hasRestoreOrders(host)) {
+            return List.of();
+        }
+        // A running host creates the log's directory again before a new replica votes.
+        boolean mayHaveNewReplicas = Files.isDirectory(logs.resolve(DataDirectory.LOG));
+        List<Path> leftovers = new ArrayList<>();
+        for (Path entry : list(host, "*")) {
+            if (GroupLayout.groupOf(entry.getFileName().toString()).isPresent()) {
+                if (!isLost(entry)
+                        && !(mayHaveNewReplicas
+                                && DirectoryIdentity.peekSharedLog(entry).isPresent())) {
+                    return List.of();
+                }
+                if (OwnFileNames.ofNodeIn(entry).stream().anyMatch(file -> !file.endsWith("state"))) {
+                    leftovers.add(entry);
+                }
+            } else if (OwnFileNames.isOfHost(entry)
+                    && !entry.equals(logs)
+                    && (Files.isRegularFile(entry)
+                            || !list(entry, "{*.group,group-*}").isEmpty())) {
+                leftovers.add(entry);
+            }
+        }
+        leftovers.addAll(leftoversOfNode(logs));
+        return leftovers;
+    }
+
+    private static List<Path> list(Path directory, String glob) throws IOException {
+        return Files.isDirectory(directory) ? SnapshotFiles.list(directory, glob) : List.of();
+    }
+
+    /** The target is inside the directory, which may be a mount point. */
+    private static void moveAside(Path directory, List<Path> leftovers) throws IOException {
+        if (leftovers.isEmpty()) {
+            return;
+        }
+        Path aside = Stream.iterate(1, number -> number + 1)
+                .map(number -> directory.resolve("discarded-" + number))
+                .filter(path -> !Files.exists(path))
+                .findFirst()
+                .orElseThrow();
+        for (Path leftover : leftovers) {
+            move(leftover, aside.resolve(directory.relativize(leftover)));
+        }
+        LOG.warn(
+                "data directory {} was deleted while its node ran, so the node starts without data. What it wrote"
+                        + " afterwards is now in {}; delete that once the cluster is healthy and has its state",
+                directory,
+                aside);
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        DurableFiles.createDirectories(to.getParent());
+        try {
+            PlatformFiles.rename(from, to);
+        } catch (AtomicMoveNotSupportedException otherFileSystem) {
+            DurableFiles.copy(from, to);
+            DurableFiles.forceDirectory(to.getParent());
+            StoreDirectory.delete(from);
+        }
+        DurableFiles.forceDirectory(to.getParent());
+        DurableFiles.forceDirectory(from.toAbsolutePath().getParent());
+    }
+}

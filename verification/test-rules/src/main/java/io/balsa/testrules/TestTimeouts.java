@@ -20,15 +20,19 @@ public final class TestTimeouts {
     public static final class ForAwaitility implements TestExecutionListener {
         @Override
         public void testPlanExecutionStarted(TestPlan plan) {
-            try {
-                Class.forName("org.awaitility.Awaitility")
-                        .getMethod("setDefaultTimeout", Duration.class)
-                        .invoke(null, DEFAULT);
-            } catch (ClassNotFoundException e) {
-                // Not every module has Awaitility.
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(e);
-            }
+            configureAwaitility();
+        }
+    }
+
+    static void configureAwaitility() {
+        try {
+            Class.forName("org.awaitility.Awaitility")
+                    .getMethod("setDefaultTimeout", Duration.class)
+                    .invoke(null, DEFAULT);
+        } catch (ClassNotFoundException e) {
+            // Not every module has Awaitility.
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

@@ -76,6 +76,14 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.metrics to
             io.balsa.statemachine;
+    exports io.balsa.raft.pools to
+            io.balsa.backends,
+            io.balsa.cap,
+            io.balsa.discovery,
+            io.balsa.lock,
+            io.balsa.spring,
+            io.balsa.statemachine,
+            io.balsa.transaction;
     exports io.balsa.raft.sessions to
             io.balsa.statemachine;
     exports io.balsa.raft.storage to

@@ -6,6 +6,8 @@ module io.balsa.backends {
     requires static consul.client;
     requires static curator.client;
     requires static curator.framework;
+    requires static io.netty.common;
+    requires static io.netty.transport;
     requires static lettuce.core;
     requires static zookeeper;
 

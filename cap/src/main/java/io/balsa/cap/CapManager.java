@@ -10,8 +10,8 @@ import io.balsa.cap.detection.PeerState;
 import io.balsa.cap.gossip.Copies;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.SystemClock;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -118,7 +117,7 @@ public final class CapManager implements AutoCloseable {
     }
 
     private void run() {
-        thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-cap-" + node.id()));
+        thread = new SchedulingPool("balsa-cap-" + node.id());
         long pause = Math.max(1, options.detection().interval().toMillis() / LOOKS_IN_AN_INTERVAL);
         var unused = thread.scheduleWithFixedDelay(
                 this::lookSafely, 0, Math.min(pause, MAX_DELAY_MILLIS), TimeUnit.MILLISECONDS);

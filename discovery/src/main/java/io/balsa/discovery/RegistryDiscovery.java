@@ -7,6 +7,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -33,6 +34,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
     private final DiscoveryOptions options;
     private final ThreadTimer timer;
     private final ApplicationThreads threads;
+    private final Runnable releaseStandby;
     private final Registrations registrations;
     private final SavedLists saved;
     private final ServiceCopies copies;
@@ -48,6 +50,8 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         saved = SavedLists.open(options.savedLists(), timer, threads);
         copies = new ServiceCopies(backend, timer, options, saved);
         permissions = new PermissionProbes(backend, timer);
+        // A session's client keeps the standby thread itself.
+        releaseStandby = backend instanceof NativeRegistry ? () -> {} : ThreadShortage.prepare();
     }
 
     /** Opens service discovery over a registry, which is closed with it. */
@@ -293,6 +297,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         } finally {
             timer.close();
             backend.close();
+            releaseStandby.run();
         }
     }
 }

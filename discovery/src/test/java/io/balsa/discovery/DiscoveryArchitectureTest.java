@@ -68,6 +68,7 @@ class DiscoveryArchitectureTest {
                                 module,
                                 "java..",
                                 "io.balsa.raft.logging",
+                                "io.balsa.raft.pools",
                                 "io.balsa.discovery",
                                 "io.balsa.discovery.backend..",
                                 "io.balsa.statemachine.session..",

@@ -8,6 +8,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.lang.StackWalker.StackFrame;
@@ -169,7 +170,7 @@ final class BackendLease implements LockLease {
         }
         // The backend may hold a lock while it calls this listener, so the loss is handled on another thread.
         Registration registration =
-                backend.onEnd(holding(), () -> timer.listeners().execute(() -> lose(BOND_ENDED)));
+                backend.onEnd(holding(), () -> timer.listeners().execute(Urgent.task(() -> lose(BOND_ENDED))));
         synchronized (this) {
             if (state == State.HELD) {
                 followed = registration;
@@ -542,13 +543,13 @@ final class BackendLease implements LockLease {
     }
 
     private void call(Runnable listener) {
-        timer.listeners().execute(() -> {
+        timer.listeners().execute(Urgent.like(listener, () -> {
             try {
                 listener.run();
             } catch (RuntimeException e) {
                 LOG.error("a listener for the loss of lock '{}' failed", key(), e);
             }
-        });
+        }));
     }
 
     @Override

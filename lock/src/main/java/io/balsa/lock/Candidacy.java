@@ -41,8 +41,7 @@ final class Candidacy implements AutoCloseable {
         this.ttl = ttl;
         NativeBackend backend = new NativeBackend(session, true, (key, duration) -> LockRequest.exclusive(key, duration)
                 .showing(candidate));
-        this.timer =
-                givenTimer.orElseGet(() -> new LeaseThreads(backend.name(), backend.machine(), backend::gathering));
+        this.timer = givenTimer.orElseGet(() -> LeaseThreads.of(backend));
         this.locks = new LeasingLock(backend, LockOptions.renewing(), timer);
     }
 

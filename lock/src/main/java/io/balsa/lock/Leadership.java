@@ -2,6 +2,7 @@ package io.balsa.lock;
 
 import io.balsa.raft.client.WorkInterrupter;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,7 @@ final class Leadership extends ForwardingLease {
 
     /** Lets the loss of the lock end the leadership from now on. */
     void begin() {
-        lease.onLost(() -> end(false));
+        lease.onLost(Urgent.task(() -> end(false)));
     }
 
     /** Releases the lock, so that the next leader can start. */
@@ -123,12 +124,12 @@ final class Leadership extends ForwardingLease {
 
     @Override
     public Registration onLost(Runnable listener) {
-        return lease.onLost(() -> {
+        return lease.onLost(Urgent.like(listener, () -> {
             // After a resignation, the lock is held until the work has stopped. A loss in that time is not reported.
             if (!over.getNow(false)) {
                 listener.run();
             }
-        });
+        }));
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.balsa.lock;
 
+import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.pools.ThreadShortage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
@@ -15,19 +17,28 @@ final class LeaseThreads implements LeaseTimer {
     private final ThreadTimer timer;
     private final Executor listeners;
     private final Executor callers;
+    private final Runnable releaseStandby;
 
     /**
      * Creates the pools. Threads start when they are needed.
      *
      * @param name part of the thread names
      * @param machine of this client
-     * @param gathering wraps the executor for continuations, see {@link io.balsa.lock.backend.LockBackend#gathering}
+     * @param gathering wraps the executor for continuations, see {@link LockBackend#gathering}
+     * @param releaseStandby see {@link ThreadShortage#prepare}
      */
-    LeaseThreads(String name, ClientMachine machine, UnaryOperator<Executor> gathering) {
+    LeaseThreads(String name, ClientMachine machine, UnaryOperator<Executor> gathering, Runnable releaseStandby) {
+        this.releaseStandby = releaseStandby;
         this.machine = machine;
         timer = machine.leaseTimer("balsa-lock-timer-" + name);
         listeners = new ApplicationThreads("balsa-lock-lost-" + name);
         callers = gathering.apply(new ApplicationThreads("balsa-lock-caller-" + name));
+    }
+
+    /** The threads for a backend. A session's client keeps the standby thread itself. */
+    static LeaseThreads of(LockBackend backend) {
+        Runnable releaseStandby = backend instanceof NativeBackend ? () -> {} : ThreadShortage.prepare();
+        return new LeaseThreads(backend.name(), backend.machine(), backend::gathering, releaseStandby);
     }
 
     @Override
@@ -59,5 +70,6 @@ final class LeaseThreads implements LeaseTimer {
     @Override
     public void close() {
         timer.close();
+        releaseStandby.run();
     }
 }

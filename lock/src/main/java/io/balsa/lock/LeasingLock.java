@@ -58,8 +58,7 @@ public final class LeasingLock implements DistributedLock {
 
     /** Offers the locks of a backend, which is closed with them. */
     public static LeasingLock over(LockBackend backend, LockOptions options) {
-        return new LeasingLock(
-                backend, options, new LeaseThreads(backend.name(), backend.machine(), backend::gathering));
+        return new LeasingLock(backend, options, LeaseThreads.of(backend));
     }
 
     @Override

@@ -6,7 +6,8 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
@@ -217,7 +218,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             renewLater(lease, times.ttl().dividedBy(3).minus(lease.renewed()));
         }
         if (leases.size() == keys.size() && times.maxHold().isPresent()) {
-            Runnable cancel = ApplicationThreads.schedule(times.maxHold().get(), this::overrun);
+            Runnable cancel = ApplicationThreads.schedule(times.maxHold().get(), Urgent.task(this::overrun));
             closed.thenRun(cancel);
         }
     }
@@ -260,7 +261,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     /** The work that must stop may be blocking the shared threads. */
     private static void notifyOnOwnThread(Runnable listener) {
-        DaemonThreads.create("balsa-lock-lost", listener).start();
+        ThreadShortage.startThread("balsa-lock-lost", listener);
     }
 
     @Override
@@ -312,11 +313,11 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     private Registration onLossOf(List<ScopedLease> watched, Runnable listener) {
         AtomicBoolean isCalled = new AtomicBoolean();
-        Runnable once = () -> {
+        Runnable once = Urgent.like(listener, () -> {
             if (!isCalled.getAndSet(true)) {
                 listener.run();
             }
-        };
+        });
         synchronized (this) {
             if (revocation != null) {
                 notifyOnOwnThread(once);

@@ -5,6 +5,7 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.WorkInterrupter;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.Collection;
 import java.util.List;
@@ -120,7 +121,7 @@ final class ScopedCalls {
             List<Registration> borrowed =
                     scope.leases().stream().map(SelfWaits::borrow).toList();
             try (WorkInterrupter interrupter = WorkInterrupter.begin();
-                    Registration loss = scope.onLost(interrupter::interrupt)) {
+                    Registration loss = scope.onLost(Urgent.task(interrupter::interrupt))) {
                 Objects.requireNonNull(loss);
                 return Objects.requireNonNull(work.run(scope), "the work of withLockAsync must return a future");
             } catch (Throwable failure) {

@@ -1,9 +1,11 @@
 package io.balsa.lock;
 
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionListener;
 import io.balsa.statemachine.session.SessionState;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +52,7 @@ final class SessionEnd implements AutoCloseable {
 
     SessionEnd(Session session) {
         this.session = session;
-        registration = session.addListener(this::onState);
+        registration = session.addListener((SessionListener & Urgent) this::onState);
     }
 
     private void onState(SessionState state) {

@@ -2,6 +2,7 @@ package io.balsa.lock;
 
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.WorkInterrupter;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class WhileHeld {
         WorkInterrupter interrupter = WorkInterrupter.begin();
         T value = null;
         Throwable failure = null;
-        try (Registration registration = lease.onLost(interrupter::interrupt)) {
+        try (Registration registration = lease.onLost(Urgent.task(interrupter::interrupt))) {
             Objects.requireNonNull(registration);
             value = action.call();
         } catch (Exception e) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class LeaseThreadsTest {
     private static final int BLOCKING = 40;
 
-    private final LeaseThreads threads = new LeaseThreads("test", ClientMachine.here(), UnaryOperator.identity());
+    private final LeaseThreads threads =
+            new LeaseThreads("test", ClientMachine.here(), UnaryOperator.identity(), () -> {});
     private final CountDownLatch end = new CountDownLatch(1);
 
     @AfterEach

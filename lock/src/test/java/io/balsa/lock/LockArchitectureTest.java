@@ -80,6 +80,7 @@ class LockArchitectureTest {
                                 locks,
                                 "java..",
                                 "io.balsa.raft.logging",
+                                "io.balsa.raft.pools",
                                 "io.balsa.lock",
                                 "io.balsa.lock.backend..",
                                 "io.balsa.statemachine.session..",

@@ -18,6 +18,8 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.logging.RepeatedFailure;
 import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.placement.GroupBootstraps;
+import io.balsa.raft.pools.SchedulingPool;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
@@ -124,8 +126,8 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
         calls = new CatalogCalls(catalog, description.requestTimeout);
         hostCalls = new HostCalls(catalog, description.requestTimeout);
         service = new HostService(catalog, hostCalls);
-        thread = new ScheduledThreadPoolExecutor(
-                1, DaemonThreads.named("balsa-catalog-" + self), new ThreadPoolExecutor.DiscardPolicy());
+        thread = new SchedulingPool("balsa-catalog-" + self);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         workers = Executors.newCachedThreadPool(DaemonThreads.named("balsa-replicas-" + self));
         restores = files.map(
                 there -> new HostRestores(description.settings, there, catalog, calls, this, groups, this::execute));
@@ -369,8 +371,14 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
     }
 
     /** After {@link #close} the result never completes, and the next start takes the step. */
-    private synchronized <T> CompletableFuture<T> async(Supplier<T> step) {
-        return workers.isShutdown() ? new CompletableFuture<>() : CompletableFuture.supplyAsync(step, workers);
+    private <T> CompletableFuture<T> async(Supplier<T> step) {
+        return CompletableFuture.supplyAsync(step, task -> ThreadShortage.start(() -> startWorker(task)));
+    }
+
+    private synchronized void startWorker(Runnable task) {
+        if (!workers.isShutdown()) {
+            workers.execute(task);
+        }
     }
 
     @Override

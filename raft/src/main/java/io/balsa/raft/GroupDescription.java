@@ -12,6 +12,7 @@ import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.pools.RetryingExecutor;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.log.LogKinds;
@@ -270,7 +271,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      * {@code join}: the node would stop until it returns. {@link RaftGroup.Builder#quickContinuations} does not have this danger.
      */
     public B executor(Executor newExecutor) {
-        executor = Optional.of(newExecutor);
+        executor = Optional.of(new RetryingExecutor(newExecutor));
         return self();
     }
 

@@ -40,6 +40,7 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.placement.BootstrapConsent;
 import io.balsa.raft.placement.GroupBootstraps;
 import io.balsa.raft.placement.LeaderBalance;
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.DiskState;
@@ -71,7 +72,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -206,14 +206,11 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 "bootstraps",
                 new GroupBootstraps(settings, transports, consent, this::isStarting, this::hasBootstrapped));
         // Each group has at most one save in this queue.
-        hardStateThreads = new ThreadPoolExecutor(
+        hardStateThreads = new QueuingPool(
                 MAX_SAVING_VOTES,
-                MAX_SAVING_VOTES,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
+                Duration.ofSeconds(IDLE_SECONDS),
                 new LinkedBlockingQueue<>(),
                 DaemonThreads.named("balsa-votes-" + description.id));
-        hardStateThreads.allowCoreThreadTimeOut(true);
         parts.<AutoCloseable>keep("vote threads", hardStateThreads::shutdown);
         host = parts.keep(
                 "groups",
@@ -755,8 +752,11 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
 
     /** Runs an action for many groups at the same time. Returns false if it has stopped waiting. */
     private boolean forEach(Set<String> those, int threads, long seconds, Consumer<String> action) {
-        ExecutorService pool =
-                Executors.newFixedThreadPool(threads, DaemonThreads.named("balsa-replicas-" + description.id));
+        ExecutorService pool = new QueuingPool(
+                threads,
+                Duration.ofSeconds(IDLE_SECONDS),
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.named("balsa-replicas-" + description.id));
         those.forEach(group -> pool.execute(() -> action.accept(group)));
         pool.shutdown();
         return Uninterrupted.awaitTermination(pool, TimeUnit.SECONDS.toNanos(seconds));

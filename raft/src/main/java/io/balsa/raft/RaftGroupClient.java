@@ -10,6 +10,7 @@ import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.peer.GroupLinks;
+import io.balsa.raft.pools.RetryingExecutor;
 import io.balsa.raft.port.GroupNames;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TlsOptions;
@@ -141,7 +142,7 @@ public final class RaftGroupClient implements AutoCloseable {
 
         /** Completes the futures. Default: threads of Balsa, on which your code may block. */
         public Builder executor(Executor newExecutor) {
-            executor = Objects.requireNonNull(newExecutor, "executor");
+            executor = new RetryingExecutor(newExecutor);
             return this;
         }
 

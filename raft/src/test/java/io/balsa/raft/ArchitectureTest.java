@@ -55,6 +55,7 @@ class ArchitectureTest {
     private static final String ASSEMBLY = ROOT + ".assembly";
     private static final String HEAP = ROOT + ".heap";
     private static final String LOGGING = ROOT + ".logging";
+    private static final String POOLS = ROOT + ".pools";
     private static final String TLS = ROOT + ".tls";
     private static final String PROTO = ROOT + ".proto";
 
@@ -103,6 +104,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule PORT_KNOWS_ONLY_CORE = ours(PORT, CORE, PORT);
+
+    @ArchTest
+    static final ArchRule POOLS_KNOW_ONLY_PORT = ours(POOLS, PORT, HEAP);
 
     @ArchTest
     static final ArchRule THREADS_KNOW_ONLY_PORT = ours(THREADS, PORT, THREADS);
@@ -289,11 +293,13 @@ class ArchitectureTest {
             .beFreeOfCycles();
 
     /**
-     * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages, and logging.
+     * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages,
+     * logging and pools.
      */
     private static ArchRule ours(String from, String... allowed) {
-        String[] patterns = new String[allowed.length + 1];
+        String[] patterns = new String[allowed.length + 2];
         patterns[allowed.length] = LOGGING;
+        patterns[allowed.length + 1] = POOLS;
         for (int i = 0; i < allowed.length; i++) {
             patterns[i] = allowed[i] + "..";
         }

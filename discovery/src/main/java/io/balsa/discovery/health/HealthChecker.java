@@ -3,14 +3,13 @@ package io.balsa.discovery.health;
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -50,8 +49,7 @@ public final class HealthChecker implements AutoCloseable {
     private final BooleanSupplier isLeading;
     private final Optional<HealthCheckConfig> otherwise;
     /** A separate thread, because opening a session may block. */
-    private final ScheduledExecutorService looking =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-health-leader"));
+    private final ScheduledExecutorService looking = new SchedulingPool("balsa-health-leader");
 
     private volatile Optional<String> lastFailure = Optional.empty();
 

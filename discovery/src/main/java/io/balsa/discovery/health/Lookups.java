@@ -1,14 +1,16 @@
 package io.balsa.discovery.health;
 
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
@@ -27,7 +29,8 @@ final class Lookups implements AutoCloseable {
 
     private final Resolver resolver;
     private final BiConsumer<Probe, InetAddress> found;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("balsa-health-lookup"));
+    private final ExecutorService threads = new QueuingPool(
+            THREADS, Duration.ofMinutes(1), new LinkedBlockingQueue<>(), DaemonThreads.named("balsa-health-lookup"));
     // Guarded by this.
     private final Set<Probe> waiting = new LinkedHashSet<>();
     private int busy;

@@ -1,7 +1,7 @@
 package io.balsa.discovery.health;
 
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -78,7 +78,7 @@ final class Prober implements AutoCloseable {
     static Prober start(AddressRule rule, Limits limits, Channels channels, Lookups.Resolver resolver)
             throws IOException {
         Prober prober = new Prober(rule, limits, channels, resolver);
-        DaemonThreads.create("balsa-health-check", prober::run).start();
+        ThreadShortage.startThread("balsa-health-check", prober::run);
         return prober;
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.backends;
 
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.port.SystemClock;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -13,7 +13,8 @@ public final class LoopThread implements Loop {
     private final ScheduledThreadPoolExecutor thread;
 
     public LoopThread(String name) {
-        thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named(name), new ThreadPoolExecutor.DiscardPolicy());
+        thread = new SchedulingPool(name, true);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         thread.setRemoveOnCancelPolicy(true);
         thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);

@@ -5,7 +5,7 @@ import io.balsa.lock.PartitionWorker;
 import io.balsa.lock.Partitions;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.spring.internal.advice.GuardPostProcessor;
 import io.balsa.spring.internal.advice.LeaderGuardedMethods;
 import io.balsa.spring.internal.advice.WorkerAdvice;
@@ -183,8 +183,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
         Uninterrupted.await(
                 CompletableFuture.allOf(leaving.stream()
                         .map(group -> CompletableFuture.runAsync(
-                                group::close, task -> DaemonThreads.create("balsa-partition-close", task)
-                                        .start()))
+                                group::close, task -> ThreadShortage.startThread("balsa-partition-close", task)))
                         .toArray(CompletableFuture[]::new)),
                 Long.MAX_VALUE);
     }

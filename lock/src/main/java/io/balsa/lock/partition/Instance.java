@@ -14,6 +14,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyChanges;
@@ -24,6 +25,7 @@ import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionListener;
 import io.balsa.statemachine.session.SessionState;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
@@ -157,7 +159,7 @@ public final class Instance {
 
     public void start() {
         locked(() -> {
-            sessionListener = session.addListener(next -> locked(() -> onSession(next)));
+            sessionListener = session.addListener((SessionListener & Urgent) next -> locked(() -> onSession(next)));
             watch = session.keyValues().watch(KeyRange.of(keys.watched()), new KeyChangeListener() {
                 @Override
                 public void onChanges(KeyChanges changes) {

@@ -6,7 +6,8 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.heap.FullHeap;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.pools.Urgent;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Set;
@@ -65,8 +66,7 @@ public final class PartitionThreads implements Host {
         Runnable task = () -> call.run(code, partition, done);
         try {
             if (isLong) {
-                DaemonThreads.create("balsa-partition-" + partition.name(), task)
-                        .start();
+                ThreadShortage.startThread("balsa-partition-" + partition.name(), task);
             } else {
                 callbacks.execute(task);
             }
@@ -117,7 +117,7 @@ public final class PartitionThreads implements Host {
         public void interrupt() {
             isInterrupted = true;
             try {
-                interrupts.execute(this::deliverInterrupt);
+                interrupts.execute(Urgent.task(this::deliverInterrupt));
             } catch (OutOfMemoryError | InternalError noThread) {
                 FullHeap.outlast(noThread);
                 timer.schedule(INTERRUPT_RETRY_NANOS, this::interrupt);

@@ -5,10 +5,9 @@ import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.storage.directory.DataDirectory;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +37,7 @@ public final class DirectoryMarks implements FallibleTask, AutoCloseable {
         this.lastIndex = lastIndex;
         this.onMarked = onMarked;
         this.markedIndex = lastIndex.getAsLong();
-        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-marks-" + id));
+        this.thread = new SchedulingPool("balsa-marks-" + id);
     }
 
     /**

@@ -1,20 +1,21 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.pools.ContextLoaders;
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Threads for the code of applications, which may block. A few threads are enough while they make progress. Each one that blocks is replaced
  * by another until its task ends. So tasks never wait for a thread that an application blocks, as they do in the common pool of the JDK. Idle
- * threads end.
+ * threads end. While no thread can start, tasks stay queued. Each runs with its submitter's context class loader.
  */
 public final class ApplicationThreads implements Executor {
     /** Looks for tasks that wait behind blocked ones. It runs no code of applications. */
@@ -65,14 +66,16 @@ public final class ApplicationThreads implements Executor {
     }
 
     @Override
-    public void execute(Runnable task) {
+    public void execute(Runnable submitted) {
+        Runnable task = null;
         try {
+            task = ContextLoaders.carry(submitted);
             pool.execute(task);
         } catch (OutOfMemoryError | InternalError full) {
-            // The pool may have queued the task before it failed to start a thread.
+            // The queue may have failed after it took the task.
             pool.remove(task);
             FullHeap.outlast(full);
-            pool.execute(task);
+            pool.execute(ContextLoaders.carry(submitted));
         }
         watch();
     }
@@ -119,20 +122,17 @@ public final class ApplicationThreads implements Executor {
     }
 
     /** Has a few threads more than are blocked. */
-    private final class Pool extends ThreadPoolExecutor {
+    private final class Pool extends QueuingPool {
         /** How often the timer has seen each busy thread in its present task. Guarded by itself. */
         private final Map<Thread, Integer> looks = new HashMap<>();
 
         Pool(String name) {
             super(
                     few,
-                    few,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
+                    Duration.ofSeconds(IDLE_SECONDS),
                     new LinkedBlockingQueue<>(),
-                    DaemonThreads.named(name),
-                    (task, ended) -> task.run());
-            allowCoreThreadTimeOut(true);
+                    task -> ContextLoaders.neutral(DaemonThreads.create(name, task)));
+            setRejectedExecutionHandler((task, ended) -> task.run());
         }
 
         @Override
@@ -162,9 +162,8 @@ public final class ApplicationThreads implements Executor {
             synchronized (looks) {
                 looks.replaceAll((thread, count) -> count + 1);
                 resize();
-                // For the case that the system had no thread when the size changed.
-                prestartCoreThread();
             }
+            addThreads();
         }
 
         private void resize() {

@@ -10,6 +10,7 @@ import io.balsa.raft.client.engine.ReadCall;
 import io.balsa.raft.client.engine.StatusCall;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.pools.RetryingExecutor;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -331,7 +332,10 @@ public final class RaftClient implements AutoCloseable {
 
         /** Completes the futures. Default: {@link ApplicationThreads#shared}. */
         public Builder executor(Executor value) {
-            executor = Objects.requireNonNull(value, "executor");
+            boolean keepsTasks = value instanceof ApplicationThreads
+                    || value instanceof BatchingExecutor
+                    || value instanceof RetryingExecutor;
+            executor = keepsTasks ? value : new RetryingExecutor(value);
             return this;
         }
 

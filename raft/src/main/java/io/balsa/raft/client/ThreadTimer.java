@@ -2,6 +2,8 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.ContextLoaders;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.Clock;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * which ends when there is nothing to wait for. The thread is a daemon, so that a client that was not closed does not keep
  * the process alive. Tasks run up to about a millisecond late, never early. A task that fails because the heap is full runs again
  * when it no longer is, so tasks must tolerate that.
+ *
+ * <p>Tasks must not block: while the thread can't start, the process's standby thread runs them.
  */
 public final class ThreadTimer implements Timer {
     private static final Log LOG = Log.of(ThreadTimer.class);
@@ -31,6 +35,7 @@ public final class ThreadTimer implements Timer {
 
     private final String threadName;
     private final ThreadFactory threads;
+    private final Runnable withoutThread;
     private final Clock clock;
     private final long longestSleepNanos;
     private final ReentrantLock lock = new ReentrantLock();
@@ -38,6 +43,8 @@ public final class ThreadTimer implements Timer {
     // Guarded by the lock.
     private final TimerWheel wheel = new TimerWheel();
     private Thread thread;
+    /** Whether the start of the thread is being retried. */
+    private boolean isStarting;
     /** The tick until which the thread sleeps. */
     private long wakeTick = TimerWheel.NEVER;
 
@@ -51,7 +58,7 @@ public final class ThreadTimer implements Timer {
 
     /** A timer for timeouts that only concern this process. The time for which the machine is suspended does not count. */
     public ThreadTimer(String threadName) {
-        this(threadName, System::nanoTime, Long.MAX_VALUE, Thread::new);
+        this(threadName, System::nanoTime, Long.MAX_VALUE, Thread::new, false);
     }
 
     /**
@@ -61,21 +68,29 @@ public final class ThreadTimer implements Timer {
      * @param clock measures suspensions too
      */
     public ThreadTimer(String threadName, Clock clock) {
-        this(threadName, clock, LOOK_NANOS, Thread::new);
+        this(threadName, clock, LOOK_NANOS, Thread::new, false);
     }
 
     /** @param threads creates the threads; the timer names and starts them */
     ThreadTimer(String threadName, ThreadFactory threads) {
-        this(threadName, System::nanoTime, Long.MAX_VALUE, threads);
+        this(threadName, System::nanoTime, Long.MAX_VALUE, threads, false);
     }
 
-    private ThreadTimer(String threadName, Clock clock, long longestSleepNanos, ThreadFactory threads) {
+    private ThreadTimer(
+            String threadName, Clock clock, long longestSleepNanos, ThreadFactory threads, boolean mayBlock) {
+        this.withoutThread = mayBlock ? () -> {} : this::runDue;
         this.threadName = threadName;
         this.clock = clock;
         this.longestSleepNanos = longestSleepNanos;
         this.threads = threads;
         this.readNanos = clock.nanoTime();
         FullHeap.prepare();
+        FullHeap.prepare(ThreadShortage.class);
+    }
+
+    /** A timer whose tasks may block, and delay each other. They wait while its thread can't start. */
+    public static ThreadTimer forBlockingTasks(String threadName) {
+        return new ThreadTimer(threadName, System::nanoTime, Long.MAX_VALUE, Thread::new, true);
     }
 
     @Override
@@ -101,14 +116,14 @@ public final class ThreadTimer implements Timer {
                 // The owner ends everything that waits for a timeout before it closes the timer.
                 return () -> {};
             }
-            if (thread == null) {
+            if (thread == null && !isStarting) {
                 // Starts the thread first: if that fails, no task is left behind of a call that has failed.
                 begin();
             }
             // The first tick that begins after the task is due, so that the task never runs early. Computed while
             // holding the lock, so that the wheel has not advanced beyond it.
             long tick = ((passedNanos() + delay) >> TICK_SHIFT) + 1;
-            TimerWheel.Node node = new TimerWheel.Node(tick, task);
+            TimerWheel.Node node = new TimerWheel.Node(tick, ContextLoaders.carry(task));
             // Allocated first, so that a call that fails on a full heap has scheduled nothing.
             Runnable cancellation = () -> cancel(node);
             wheel.add(node);
@@ -131,13 +146,54 @@ public final class ThreadTimer implements Timer {
     }
 
     private void begin() {
-        Thread beginning = threads.newThread(this::run);
-        beginning.setName(threadName);
-        beginning.setDaemon(true);
-        beginning.start();
-        // Set only after the start succeeded: the system may have no thread to spare now, and have one for the next
-        // task.
-        thread = beginning;
+        isStarting = true;
+        try {
+            ThreadShortage.start(this::startThread, withoutThread);
+        } catch (RuntimeException | Error notRetried) {
+            // The next task tries again.
+            isStarting = false;
+            throw notRetried;
+        }
+    }
+
+    private void startThread() {
+        lock.lock();
+        try {
+            if (!closed) {
+                Thread beginning = ContextLoaders.neutral(threads.newThread(this::run));
+                beginning.setName(threadName);
+                beginning.setDaemon(true);
+                beginning.start();
+                thread = beginning;
+            }
+            isStarting = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Runs on the standby thread, which also retries the start. So no two tasks run at once. */
+    private void runDue() {
+        TimerWheel.Node due;
+        lock.lock();
+        try {
+            due = wheel.advance(passedNanos() >> TICK_SHIFT);
+        } finally {
+            lock.unlock();
+        }
+        for (; due != null; due = TimerWheel.afterwards(due)) {
+            try {
+                runIfWanted(due);
+            } catch (RuntimeException | Error defect) {
+                TASK_FAILED.log(threadName, defect);
+            }
+        }
+    }
+
+    private void runIfWanted(TimerWheel.Node due) {
+        if (isWanted(due)) {
+            FullHeap.retry(due.task);
+        }
     }
 
     private void run() {
@@ -149,9 +205,7 @@ public final class ThreadTimer implements Timer {
                 if (due == null) {
                     return;
                 }
-                if (isWanted(due)) {
-                    FullHeap.retry(due.task);
-                }
+                runIfWanted(due);
             } catch (RuntimeException | Error defect) {
                 // Other tasks wait for this thread too, so it continues.
                 TASK_FAILED.log(threadName, defect);

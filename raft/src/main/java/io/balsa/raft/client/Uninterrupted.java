@@ -1,6 +1,6 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -89,9 +89,6 @@ public final class Uninterrupted {
      * told the server.
      */
     public static void run(String threadName, Runnable action, long timeoutNanos) {
-        await(
-                CompletableFuture.runAsync(
-                        action, task -> DaemonThreads.create(threadName, task).start()),
-                timeoutNanos);
+        await(CompletableFuture.runAsync(action, task -> ThreadShortage.startThread(threadName, task)), timeoutNanos);
     }
 }

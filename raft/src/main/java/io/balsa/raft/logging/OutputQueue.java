@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -47,6 +48,11 @@ public final class OutputQueue {
     private Writer writer;
     private boolean isExiting;
 
+    /** Whether the start of a writer is being retried. */
+    private boolean isStarting;
+
+    private volatile Consumer<Runnable> starts = Runnable::run;
+
     /** How long callers may still wait in total while the JVM exits. Little, since a node may be handing over its leadership. */
     private long exitWaitNanos = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -67,8 +73,14 @@ public final class OutputQueue {
             dropped++;
             return;
         }
-        if (writer == null) {
-            startWriter();
+        if (writer == null && !isStarting) {
+            isStarting = true;
+            try {
+                starts.accept(this::startWriter);
+            } catch (RuntimeException | Error notRetried) {
+                isStarting = false;
+                throw notRetried;
+            }
         }
         Queued queued = new Queued(line, LINE_BYTES + textBytes, System.nanoTime());
         lines.add(queued);
@@ -80,10 +92,16 @@ public final class OutputQueue {
         }
     }
 
-    private void startWriter() {
+    /** Starts writers through an action that retries a failed start, so that lines wait instead of being dropped. */
+    public void retryStartsWith(Consumer<Runnable> retrying) {
+        starts = retrying;
+    }
+
+    private synchronized void startWriter() {
         Writer started = new Writer();
         started.thread.start();
         writer = started;
+        isStarting = false;
         try {
             Runtime.getRuntime().addShutdownHook(started.hook);
         } catch (IllegalStateException exiting) {

@@ -3,13 +3,12 @@ package io.balsa.raft.members;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeStatus;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +29,7 @@ public final class ReconcilerThread implements FallibleTask, MemberMessages.Rece
     private ReconcilerThread(MemberReconciler reconciler, MemberMessages messages) {
         this.reconciler = reconciler;
         this.messages = messages;
-        this.thread =
-                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-members-" + messages.self()));
+        this.thread = new SchedulingPool("balsa-members-" + messages.self());
     }
 
     /** Runs the reconciler of the node with this status, until the result is closed. */

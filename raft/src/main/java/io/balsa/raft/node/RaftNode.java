@@ -18,6 +18,7 @@ import io.balsa.raft.node.membership.AddressCheck;
 import io.balsa.raft.node.membership.ListCheck;
 import io.balsa.raft.node.membership.MemberNames;
 import io.balsa.raft.node.membership.MembershipWatch;
+import io.balsa.raft.pools.RetryingExecutor;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -98,7 +99,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         description.check();
         this.description = description;
         this.id = description.id;
-        this.life = new NodeLife(id, description.executor, description.daemon);
+        this.life = new NodeLife(id, new RetryingExecutor(description.executor), description.daemon);
         this.machinery =
                 new NodeMachinery(description, life, exclusion -> life.tell(() -> excluded.complete(exclusion)));
         this.driver = machinery.driver;

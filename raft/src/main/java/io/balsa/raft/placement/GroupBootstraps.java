@@ -8,7 +8,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.peer.NettyGroupTransports;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.port.ForwardingTransport;
 import io.balsa.raft.port.GroupTransports;
 import io.balsa.raft.port.MemberMessages;
@@ -83,8 +83,8 @@ public final class GroupBootstraps implements GroupTransports, MemberMessages.Re
         this.transports = transports;
         this.consent = consent;
         this.listed = settings.listed().stream().map(NodeId::value).collect(Collectors.joining(","));
-        this.thread = new ScheduledThreadPoolExecutor(
-                1, DaemonThreads.named("balsa-bootstrap-" + settings.id), new ThreadPoolExecutor.DiscardPolicy());
+        this.thread = new SchedulingPool("balsa-bootstrap-" + settings.id);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         transports.onExchangedDisk(consent::doubt);
         transports.setCommandFormat(FORMAT);
         transports.memberMessages().receive(TOPIC, this);

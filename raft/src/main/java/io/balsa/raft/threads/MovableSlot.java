@@ -59,7 +59,8 @@ final class MovableSlot extends ThreadSlot {
     void took(long beganNanos, long endedNanos, int work) {
         median.took(beganNanos, endedNanos, work);
         if (isOn(home)) {
-            if (median.shouldLeave()) {
+            // A slow task at home is better than one that waits for a thread.
+            if (median.shouldLeave() && away.ensureStarted()) {
                 move(away, endedNanos);
             }
         } else if (mayReturn(endedNanos)) {

@@ -58,8 +58,14 @@ abstract class TaskThread {
         return now + idleNanos;
     }
 
-    /** Starts the thread, unless it runs. Call this before {@link #add}. From any thread. */
-    void ensureStarted() {}
+    /**
+     * Starts the thread, unless it runs. Call this before {@link #add}. From any thread.
+     *
+     * @return false if the start is delayed, and with it all tasks of the thread
+     */
+    boolean ensureStarted() {
+        return true;
+    }
 
     /** Makes a task one of this thread's. From any thread. */
     void add(ThreadSlot slot) {

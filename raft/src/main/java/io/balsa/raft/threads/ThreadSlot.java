@@ -206,7 +206,7 @@ class ThreadSlot implements TaskSlot {
 
     /** Goes on with the task on another thread. By the current one, at the beginning or end of a turn. */
     final void moveTo(TaskThread other) {
-        // First, since it fails if the system has no thread left. The task is then still on this one, which ends it.
+        // First, since it fails if the heap is full. The task is then still on this one, which ends it.
         other.ensureStarted();
         thread.timers.cancel(this);
         thread.remove(this);

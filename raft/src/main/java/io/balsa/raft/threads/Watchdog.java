@@ -1,5 +1,6 @@
 package io.balsa.raft.threads;
 
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.DaemonThreads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +17,9 @@ final class Watchdog {
     /** Null without checks. */
     private static volatile Thread thread;
 
+    /** Releases the standby thread, which nodes without a network need too. Guarded by the class. */
+    private static Runnable releaseStandby;
+
     private Watchdog() {}
 
     static synchronized Runnable add(LongConsumer check) {
@@ -23,8 +27,15 @@ final class Watchdog {
             Thread started = DaemonThreads.create("balsa-watchdog", Watchdog::run);
             // It may outlive the application that starts it.
             started.setContextClassLoader(Watchdog.class.getClassLoader());
+            Runnable release = ThreadShortage.prepare();
             thread = started;
-            started.start();
+            try {
+                started.start();
+            } catch (OutOfMemoryError | InternalError noThread) {
+                release.run();
+                throw noThread;
+            }
+            releaseStandby = release;
         }
         CHECKS.add(check);
         return () -> remove(check);
@@ -32,14 +43,17 @@ final class Watchdog {
 
     private static void remove(LongConsumer check) {
         Thread exiting;
+        Runnable release;
         synchronized (Watchdog.class) {
             if (!CHECKS.remove(check) || !CHECKS.isEmpty()) {
                 return;
             }
             exiting = thread;
             thread = null;
+            release = releaseStandby;
         }
         LockSupport.unpark(exiting);
+        release.run();
         try {
             if (!exiting.equals(Thread.currentThread())) {
                 exiting.join(JOIN_MILLIS);

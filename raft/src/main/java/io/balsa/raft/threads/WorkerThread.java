@@ -1,5 +1,6 @@
 package io.balsa.raft.threads;
 
+import io.balsa.raft.pools.ThreadShortage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -10,6 +11,9 @@ class WorkerThread extends TaskThread {
     private volatile Thread thread;
     private volatile boolean stopping;
     private volatile boolean ended;
+
+    /** Whether the start of the thread is being retried. Guarded by this. */
+    private boolean isStarting;
 
     WorkerThread(String name, LongSupplier nanoTime) {
         super(nanoTime);
@@ -35,8 +39,21 @@ class WorkerThread extends TaskThread {
     }
 
     @Override
-    final synchronized void ensureStarted() {
-        if (thread == null && !stopping) {
+    final synchronized boolean ensureStarted() {
+        if (thread == null && !stopping && !isStarting) {
+            isStarting = true;
+            try {
+                ThreadShortage.start(this::startThread);
+            } catch (Throwable notRetried) {
+                isStarting = false;
+                throw notRetried;
+            }
+        }
+        return !isStarting;
+    }
+
+    private synchronized void startThread() {
+        if (!ended) {
             Thread starting = newThread(this::run, name);
             starting.setDaemon(true);
             thread = starting;
@@ -47,6 +64,7 @@ class WorkerThread extends TaskThread {
                 throw noThread;
             }
         }
+        isStarting = false;
     }
 
     /** Overridden by tests. */
@@ -70,8 +88,8 @@ class WorkerThread extends TaskThread {
     /** Ends the thread after the current turn, and with it the tasks that are still on it. */
     final synchronized void stop() {
         stopping = true;
-        // Without a thread no other code ends a task that is added later.
-        ended |= thread == null;
+        // Without a thread no other code ends a task that is added later. A delayed one must still end its tasks.
+        ended |= thread == null && !(isStarting && slots().length > 0);
         wakeup.signal();
     }
 

@@ -15,7 +15,7 @@
  *       the processor says nothing about the task. A single turn of more than 20 ms suffices too.
  *   <li>A task announces a turn that will take long ({@link io.balsa.raft.threads.Task#mayTakeLong}), such as restoring a snapshot.
  *       It then moves before that turn.
- *   <li>If the system can't start the thread that a task moves to, the task fails, and its node halts.
+ *   <li>While its other thread can't start, a slow task stays at home, and a turn that was announced as long waits.
  *   <li>A task that was moved returns after a second, if its turns are short again.
  *   <li>Whole snapshots never run on a home thread.
  *   <li>A task that no client waits for ({@link io.balsa.raft.threads.Task#mayWait}) lets the others go first, for 20 ms at most.

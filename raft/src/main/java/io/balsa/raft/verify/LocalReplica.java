@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.BalsaVersion;
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
@@ -34,8 +35,8 @@ public final class LocalReplica implements Divergence.Source {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     /** Writes the files of the whole process, so that a disk that hangs delays no timeout. Queues at most one write per replica. */
-    private static final ThreadPoolExecutor WRITER = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("balsa-verify-writer"));
+    private static final ThreadPoolExecutor WRITER = new QueuingPool(
+            1, Duration.ofSeconds(1), new LinkedBlockingQueue<>(), DaemonThreads.named("balsa-verify-writer"));
 
     private final Settings settings;
     private final Supplier<Optional<Verifiable>> state;

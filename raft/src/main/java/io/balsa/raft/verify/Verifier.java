@@ -5,9 +5,9 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.RaftService;
@@ -51,8 +51,7 @@ public final class Verifier implements AutoCloseable {
     /** The leaders that run a round or wait for their turn, in order of arrival. */
     private static final Set<Verifier> QUEUE = new LinkedHashSet<>();
 
-    private static final ScheduledThreadPoolExecutor LOOP =
-            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("balsa-verify"));
+    private static final ScheduledThreadPoolExecutor LOOP = new SchedulingPool("balsa-verify");
 
     static {
         LOOP.setKeepAliveTime(1, TimeUnit.SECONDS);

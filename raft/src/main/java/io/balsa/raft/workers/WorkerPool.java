@@ -2,12 +2,11 @@ package io.balsa.raft.workers;
 
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.heap.CoalescedTask;
+import io.balsa.raft.pools.ThreadShortage;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,27 +60,31 @@ public final class WorkerPool implements Executor {
 
     /** @param owner a part of the threads' names */
     public WorkerPool(String owner) {
-        this(newPool(owner), THREADS, new ApplicationThreads("balsa-callbacks-" + owner + "-spare"));
+        this(new CallbackPool(owner, THREADS), THREADS, new ApplicationThreads("balsa-callbacks-" + owner + "-spare"));
     }
 
     private WorkerPool(ExecutorService pool, int parallelism, Executor spares) {
         this.pool = pool;
         this.parallelism = parallelism;
-        this.worker = new CoalescedTask(pool, this::work);
+        this.worker = new CoalescedTask(this::submit, this::work);
         this.spare = new CoalescedTask(spares, this::help);
     }
 
-    private static ExecutorService newPool(String owner) {
-        AtomicInteger number = new AtomicInteger();
-        return new ForkJoinPool(
-                THREADS,
-                threads -> {
-                    ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(threads);
-                    thread.setName("balsa-callbacks-" + owner + "-" + number.getAndIncrement());
-                    return thread;
-                },
-                null,
-                true);
+    private void submit(Runnable work) {
+        try {
+            pool.execute(work);
+        } catch (OutOfMemoryError | InternalError noThread) {
+            ThreadShortage.start(() -> resubmit(work));
+        }
+    }
+
+    private void resubmit(Runnable work) {
+        try {
+            pool.execute(work);
+        } catch (RejectedExecutionException closed) {
+            // The tasks were accepted before the close.
+            ThreadShortage.startThread("balsa-callbacks", work);
+        }
     }
 
     @Override
@@ -103,7 +106,7 @@ public final class WorkerPool implements Executor {
                 expectSpare();
             }
         } catch (RejectedExecutionException | OutOfMemoryError | InternalError unable) {
-            // The pool has just ended, or the system has no thread to spare.
+            // The pool has just ended, or the heap is full.
             for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
                 task.run();
             }

@@ -1,7 +1,6 @@
 package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.Clock;
 import io.balsa.testrules.TestTimeouts;
@@ -106,7 +105,7 @@ class ThreadTimerTest {
     }
 
     @Test
-    void theNextTaskStartsAThreadThatCouldNotStartBefore() throws Exception {
+    void tasksRunWhileTheThreadCannotStartAndAfterwards() throws Exception {
         AtomicBoolean hasThreads = new AtomicBoolean();
         ThreadTimer poor = new ThreadTimer("timer-under-test", task -> new Thread(task) {
             @Override
@@ -118,7 +117,8 @@ class ThreadTimerTest {
             }
         });
         try {
-            assertThatThrownBy(() -> poor.schedule(0, () -> ran.add("refused"))).isInstanceOf(OutOfMemoryError.class);
+            poor.schedule(0, () -> ran.add(Thread.currentThread().getName()));
+            assertThat(ran.take()).isEqualTo("balsa-standby");
             hasThreads.set(true);
             poor.schedule(0, () -> ran.add("next"));
             assertThat(ran.take()).isEqualTo("next");

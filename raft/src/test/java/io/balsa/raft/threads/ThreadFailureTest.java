@@ -1,14 +1,13 @@
 package io.balsa.raft.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.testrules.TestTimeouts;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,17 +22,26 @@ class ThreadFailureTest {
     private final WorkerThread home = new WorkerThread("home", System::nanoTime);
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 
+    private final Semaphore failedStarts = new Semaphore(0);
+    private volatile boolean hasThreads;
+
     @AfterEach
     void endThread() throws InterruptedException {
+        hasThreads = true;
         home.stop();
         assertThat(home.join(PATIENCE_MILLIS)).isTrue();
     }
 
+    /** Its start fails until {@link #hasThreads} is set. */
     private WorkerThread thatCannotStart() {
         return new WorkerThread("away", System::nanoTime) {
             @Override
             Thread newThread(Runnable turns, String threadName) {
-                throw noThread;
+                if (!hasThreads) {
+                    failedStarts.release();
+                    throw noThread;
+                }
+                return super.newThread(turns, threadName);
             }
         };
     }
@@ -69,27 +77,56 @@ class ThreadFailureTest {
         return slot;
     }
 
-    private void assertFailsAlone(TaskSlot slot, Quiet task) throws InterruptedException {
+    private void assertWaitsForItsThread(TaskSlot slot, Quiet task) throws InterruptedException {
         slot.start(task, failures::add);
-        assertThat(failures.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isSameAs(noThread);
+        failedStarts.acquire(2);
+        startAtHome();
+        assertThat(task.turn.getCount()).isOne();
+        hasThreads = true;
+        task.turn.await();
+        assertStops(slot, task);
+    }
+
+    private void assertStops(TaskSlot slot, Quiet task) throws InterruptedException {
+        slot.stop();
         assertThat(slot.join(PATIENCE_MILLIS)).isTrue();
         assertThat(task.closed.getCount()).isZero();
-        startAtHome();
         assertThat(failures).isEmpty();
     }
 
     @Test
-    void aTaskThatCannotMoveBeforeALongTurnFailsAlone() throws InterruptedException {
-        for (TaskSlot slot : List.of(
-                MovableSlot.withOwnThread(TaskKind.APPLY, home, thatCannotStart(), 1),
-                MovableSlot.beginningAtHome(TaskKind.APPLY, home, thatCannotStart(), 1))) {
-            assertFailsAlone(slot, new Quiet() {
-                @Override
-                public boolean mayTakeLong() {
-                    return true;
+    void aLongTurnWaitsForItsThread() throws InterruptedException {
+        assertWaitsForItsThread(MovableSlot.withOwnThread(TaskKind.APPLY, home, thatCannotStart(), 1), new Quiet() {
+            @Override
+            public boolean mayTakeLong() {
+                return true;
+            }
+        });
+    }
+
+    @Test
+    void aSlowTaskStaysAtHomeUntilItsThreadHasStarted() throws InterruptedException {
+        Semaphore turnsAtHome = new Semaphore(0);
+        CountDownLatch moved = new CountDownLatch(1);
+        Quiet busy = new Quiet() {
+            @Override
+            public int doWork() {
+                if (home.isCurrent()) {
+                    turnsAtHome.release();
+                } else {
+                    moved.countDown();
                 }
-            });
-        }
+                return 1;
+            }
+        };
+        TaskSlot slot = MovableSlot.withOwnThread(TaskKind.LOG, home, thatCannotStart(), 1);
+        slot.start(busy, failures::add);
+        failedStarts.acquire();
+        turnsAtHome.drainPermits();
+        turnsAtHome.acquire(2);
+        hasThreads = true;
+        moved.await();
+        assertStops(slot, busy);
     }
 
     @Test
@@ -112,14 +149,19 @@ class ThreadFailureTest {
     }
 
     @Test
-    void aTaskThatCannotStartHasEnded() throws InterruptedException {
+    void aNewTaskWaitsForItsThread() throws InterruptedException {
+        WorkerThread own = thatCannotStart();
+        assertWaitsForItsThread(new ThreadSlot(TaskKind.BULK, own, Optional.of(own)), new Quiet());
+    }
+
+    @Test
+    void aTaskThatWasStoppedMeanwhileIsClosed() throws InterruptedException {
         Quiet task = new Quiet();
         WorkerThread own = thatCannotStart();
-        TaskSlot slot = new ThreadSlot(TaskKind.BULK, own, Optional.of(own));
-        assertThatThrownBy(() -> slot.start(task, failures::add)).isSameAs(noThread);
-        slot.stop();
-        assertThat(slot.join(PATIENCE_MILLIS)).isTrue();
-        assertThat(task.closed.getCount()).isZero();
-        assertThat(failures).isEmpty();
+        TaskSlot slot = new ThreadSlot(TaskKind.BULK, own, Optional.empty());
+        slot.start(task, failures::add);
+        own.stop();
+        hasThreads = true;
+        assertStops(slot, task);
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.tls.PeerCertificate;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,15 +78,11 @@ final class HttpPort implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor threads(String name, int mostWaiting) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+        return new QueuingPool(
                 PAGE_THREADS,
-                PAGE_THREADS,
-                CLOSE_SECONDS,
-                TimeUnit.SECONDS,
+                Duration.ofSeconds(CLOSE_SECONDS),
                 new ArrayBlockingQueue<>(mostWaiting),
                 DaemonThreads.named(name));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.CopyCheck;
-import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.time.Duration;
@@ -47,8 +47,7 @@ final class Probes {
         if (check.isDone()) {
             CoordinationNode asked = node.get();
             check = CompletableFuture.supplyAsync(
-                    () -> ask(asked),
-                    task -> DaemonThreads.create("balsa-readiness", task).start());
+                    () -> ask(asked), task -> ThreadShortage.startThread("balsa-readiness", task));
         }
         return check;
     }

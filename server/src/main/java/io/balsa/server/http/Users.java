@@ -1,8 +1,8 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
-import io.balsa.raft.port.DaemonThreads;
 import io.balsa.statemachine.node.NodeUser;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -245,8 +245,7 @@ final class Users implements AutoCloseable {
 
     /** On a thread of its own, since it may wait for the cluster. */
     private static void close(List<Entry> unused) {
-        DaemonThreads.create("balsa-http-close", () -> unused.forEach(Users::close))
-                .start();
+        ThreadShortage.startThread("balsa-http-close", () -> unused.forEach(Users::close));
     }
 
     private Key keyOf(ClientIdentity client) {

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.raft.pools.ThreadShortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,9 +96,7 @@ public final class CuttableLine implements AutoCloseable {
     }
 
     private static void begin(String what, Runnable work) {
-        Thread thread = new Thread(work, "line-" + what);
-        thread.setDaemon(true);
-        thread.start();
+        ThreadShortage.startThread("line-" + what, work);
     }
 
     private void accept(ServerSocket listener, int port) {

@@ -2,9 +2,11 @@ package io.balsa.statemachine.node;
 
 import com.google.protobuf.ByteString;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.raft.port.Credentials;
+import io.balsa.raft.port.DaemonThreads;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.access.Secrets;
 import io.balsa.statemachine.access.UserRights;
@@ -12,6 +14,7 @@ import io.balsa.statemachine.proto.PasswordHash;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +22,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -76,13 +78,11 @@ final class Logins implements AutoCloseable {
         byte[] random = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(random);
         this.key = new SecretKeySpec(random, ALGORITHM);
-        this.hashing =
-                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, node + "-logins");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        hashing.allowCoreThreadTimeOut(true);
+        this.hashing = new QueuingPool(
+                1,
+                Duration.ofSeconds(10),
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                DaemonThreads.named(node + "-logins"));
     }
 
     /**

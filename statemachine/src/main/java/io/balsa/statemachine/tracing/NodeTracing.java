@@ -2,9 +2,11 @@ package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.RaftService;
 import io.opentelemetry.api.OpenTelemetry;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,11 +33,9 @@ public final class NodeTracing implements AutoCloseable {
 
     private final Supplier<OpenTelemetry> openTelemetry;
     private final double share;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+    private final ThreadPoolExecutor thread = new QueuingPool(
             1,
-            1,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
+            Duration.ofSeconds(IDLE_SECONDS),
             new ArrayBlockingQueue<>(MAX_WAITING),
             DaemonThreads.named("balsa-tracing"));
     private final AtomicBoolean hasDropped = new AtomicBoolean();
@@ -65,7 +65,6 @@ public final class NodeTracing implements AutoCloseable {
         }
         this.openTelemetry = openTelemetry;
         this.share = share;
-        thread.allowCoreThreadTimeOut(true);
     }
 
     /** Traces the requests to the service of a node. {@code CoordinationNode} calls this. */

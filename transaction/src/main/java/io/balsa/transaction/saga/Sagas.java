@@ -4,6 +4,8 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.pools.QueuingPool;
+import io.balsa.raft.pools.RetryingExecutor;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.Session;
@@ -21,7 +23,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Starts sagas, and executes them in this process. Each step runs at least once, and is finished or undone in the end: if this process dies, another
@@ -84,7 +85,9 @@ public final class Sagas implements AutoCloseable {
                 machine.workOn(clerks),
                 timer,
                 new SagaRunner.Options(
-                        machine.workOn(builder.workers.orElseGet(ownWorkers::orElseThrow)),
+                        machine.workOn(builder.workers
+                                .<Executor>map(RetryingExecutor::new)
+                                .orElseGet(ownWorkers::orElseThrow)),
                         builder.mostAtOnce,
                         builder.takeOverAfter,
                         builder.maxAbandonedThreads),
@@ -99,15 +102,9 @@ public final class Sagas implements AutoCloseable {
 
     /** After the close, they drop what late responses and timers hand them. */
     private static ExecutorService newThreads(String name) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                Builder.THREADS,
-                Builder.THREADS,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.named(name),
-                new ThreadPoolExecutor.DiscardPolicy());
-        threads.allowCoreThreadTimeOut(true);
+        ThreadPoolExecutor threads = new QueuingPool(
+                Builder.THREADS, Duration.ofMinutes(1), new LinkedBlockingQueue<>(), DaemonThreads.named(name));
+        threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         return threads;
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -225,9 +225,11 @@ final class Workers {
 
     private synchronized void startSpareThreads() {
         for (int jobs = queue.size(); jobs > 0 && spareThreads < abandoned.size() && hasOverdueJob(); jobs--) {
-            Thread spare = DaemonThreads.create("balsa-saga-spare", this::runSpareThread);
-            spare.setContextClassLoader(abandoned.iterator().next().classLoader);
-            spare.start();
+            ClassLoader classLoader = abandoned.iterator().next().classLoader;
+            ThreadShortage.startThread("balsa-saga-spare", () -> {
+                Thread.currentThread().setContextClassLoader(classLoader);
+                runSpareThread();
+            });
             spareThreads++;
         }
     }

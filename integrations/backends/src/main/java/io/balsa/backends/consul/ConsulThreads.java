@@ -1,18 +1,18 @@
 package io.balsa.backends.consul;
 
+import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * The threads for one kind of requests to Consul, whose client blocks. Each request needs a connection too, so their number
  * limits both. Idle threads end.
  */
-public final class ConsulThreads extends ThreadPoolExecutor {
+public final class ConsulThreads extends QueuingPool {
     private static final long IDLE_SECONDS = 2;
     private static final int MOST_WAITING = 65_536;
 
@@ -22,12 +22,9 @@ public final class ConsulThreads extends ThreadPoolExecutor {
     public ConsulThreads(String name, int count) {
         super(
                 count,
-                count,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
+                Duration.ofSeconds(IDLE_SECONDS),
                 new LinkedBlockingQueue<>(MOST_WAITING),
                 DaemonThreads.named(name));
-        allowCoreThreadTimeOut(true);
     }
 
     /**

@@ -7,7 +7,11 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.DefaultClientResources;
+import io.lettuce.core.resource.DefaultEventLoopGroupProvider;
 import io.lettuce.core.resource.Delay;
+import io.lettuce.core.resource.EventLoopGroupProvider;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutorGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +25,15 @@ public final class OwnClient implements AutoCloseable {
     /** Netty reads this property once. */
     private static final String FLIGHT_RECORDER = "io.netty.jfr.enabled";
 
+    /** Lettuce would start each loop with its first connection, which never completes if no thread can start then. */
+    private final EventLoopGroupProvider loops =
+            new DefaultEventLoopGroupProvider(DefaultClientResources.MIN_IO_THREADS) {
+                @Override
+                public <T extends EventLoopGroup> T allocate(Class<T> type) {
+                    return started(super.allocate(type));
+                }
+            };
+
     private final ClientResources resources;
     private final RedisClient client;
 
@@ -28,7 +41,12 @@ public final class OwnClient implements AutoCloseable {
         resources = DefaultClientResources.builder()
                 .reconnectDelay(
                         Delay.exponential(Duration.ofMillis(10), LONGEST_RECONNECT_PAUSE, 2, TimeUnit.MILLISECONDS))
+                .eventLoopGroupProvider(loops)
+                .computationThreadPoolSize(DefaultClientResources.MIN_COMPUTATION_THREADS)
                 .build();
+        // Lettuce would start them for a reconnect, and never reconnect if the process is at its limit of threads then.
+        started(resources.eventExecutorGroup());
+        resources.timer().newTimeout(timeout -> {}, 0, TimeUnit.SECONDS);
         client = RedisClient.create(resources);
         ClientOptions.Builder settings = ClientOptions.builder()
                 .autoReconnect(true)
@@ -44,6 +62,11 @@ public final class OwnClient implements AutoCloseable {
             // Lettuce 6 has no such notifications.
         }
         client.setOptions(settings.build());
+    }
+
+    private static <T extends EventExecutorGroup> T started(T threads) {
+        threads.forEach(thread -> thread.execute(() -> {}));
+        return threads;
     }
 
     /**
@@ -96,6 +119,8 @@ public final class OwnClient implements AutoCloseable {
                     client.shutdown(0, CLOSE_SECONDS, TimeUnit.SECONDS);
                     resources
                             .shutdown(0, CLOSE_SECONDS, TimeUnit.SECONDS)
+                            .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+                    loops.shutdown(0, CLOSE_SECONDS, TimeUnit.SECONDS)
                             .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
                 },
                 TimeUnit.SECONDS.toNanos(2 * CLOSE_SECONDS));

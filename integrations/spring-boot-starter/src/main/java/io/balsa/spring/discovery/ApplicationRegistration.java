@@ -34,7 +34,7 @@ final class ApplicationRegistration
     private final ApplicationContext context;
     private final ActuatorHealth health;
     /** Runs the health indicators, which may block. */
-    private final ThreadTimer timer = new ThreadTimer("balsa-registration");
+    private final ThreadTimer timer = ThreadTimer.forBlockingTasks("balsa-registration");
 
     // Guarded by this.
     private boolean isRunning;

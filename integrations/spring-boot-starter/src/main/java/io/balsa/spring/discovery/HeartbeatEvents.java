@@ -31,7 +31,7 @@ final class HeartbeatEvents implements SmartInitializingSingleton, DisposableBea
 
     private final ServiceDiscovery discovery;
     private final ApplicationContext context;
-    private final ThreadTimer timer = new ThreadTimer("balsa-heartbeat-events");
+    private final ThreadTimer timer = ThreadTimer.forBlockingTasks("balsa-heartbeat-events");
 
     // Only the timer's thread uses these.
     private Set<ServiceInstance> published;

@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.spring.LeftOutRuns;
 import io.balsa.spring.LockingThreads;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -65,11 +65,7 @@ public final class BalsaLockProvider extends LockingThreads implements Extensibl
 
     private final Function<SessionOptions, Session> opener;
     private final SessionOptions options;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "balsa-shedlock-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer = new SchedulingPool("balsa-shedlock-timer");
 
     /** The latest lock of each key that may still be held. While there is one, the session must outlive this process. */
     private final Map<String, EndingLock> latest = new ConcurrentHashMap<>();

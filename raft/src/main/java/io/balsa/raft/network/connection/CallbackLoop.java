@@ -62,6 +62,9 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
     /** The thread that Netty knows. */
     private volatile Thread watcher;
 
+    /** The last turn that the watcher has replaced by itself, or null. Used only by the watcher. */
+    private Turn takenOver;
+
     private volatile boolean isWatching;
     /** The last thread that worked for the loop. */
     private volatile Worker last;
@@ -122,12 +125,13 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
         ioHandler().initialize();
         try {
             boolean isShut = false;
-            while (!isShut && !hasWorker()) {
-                turn();
-                isShut = confirmShutdown();
-            }
-            if (!isShut) {
-                watch();
+            while (!isShut) {
+                if (hasWorker()) {
+                    isShut = watch();
+                } else {
+                    turn();
+                    isShut = confirmShutdown();
+                }
             }
         } finally {
             hasEnded = true;
@@ -138,12 +142,12 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
         }
     }
 
-    /** Starts the first worker when there are callbacks. */
+    /** Starts a worker when there are callbacks, unless one still blocks in a turn that the watcher has taken over. */
     private boolean hasWorker() {
         if (callbacks.isEmpty()) {
             return false;
         }
-        if (!startWorker(watcher)) {
+        if ((takenOver != null && !takenOver.isOver) || !startWorker(watcher)) {
             runElsewhere();
             return false;
         }
@@ -159,7 +163,8 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
         }
     }
 
-    private void watch() {
+    /** Returns false if this thread works for the loop again, since no other could replace a blocked one. */
+    private boolean watch() {
         Object seen = null;
         for (int looks = 1; last == null; looks++) {
             if (isWatching) {
@@ -170,9 +175,9 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
             // Otherwise the next look would come at once.
             boolean unused = Thread.interrupted();
             Object now = holder.get();
-            if (now == seen && now instanceof Turn) {
-                // If it fails, the next look tries again.
-                startWorker(now);
+            if (now == seen && now instanceof Turn blocked && !startWorker(now) && holder.compareAndSet(now, watcher)) {
+                takenOver = blocked;
+                return false;
             }
             seen = now;
             if (looks % LOOKS == 0) {
@@ -188,6 +193,7 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return true;
     }
 
     /** Waits for the network or a task, and does what there is to do. */

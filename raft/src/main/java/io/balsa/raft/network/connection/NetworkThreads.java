@@ -2,6 +2,8 @@ package io.balsa.raft.network.connection;
 
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.QueuingPool;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.LogBinding;
 import io.balsa.raft.port.NettyVersions;
@@ -11,6 +13,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -53,21 +56,40 @@ public final class NetworkThreads implements AutoCloseable {
     private volatile boolean isReplaceable;
     private final Runnable replaceIfDead = this::replaceIfDead;
     private final ThreadPoolExecutor resolvers;
+    private final Runnable releaseStandby;
     /** One for each event loop, since a loop lives as long as its group. */
     private final Queue<Thread> loopThreads = new ConcurrentLinkedQueue<>();
 
     /** @param newLoops creates the event loops with threads of the given factory */
     private NetworkThreads(String owner, Function<ThreadFactory, EventLoopGroup> newLoops) {
         newGroup = () -> newLoops.apply(remembered(named("balsa-network-" + owner)));
-        group = NettyVersions.require("Balsa", newGroup);
-        resolvers = new ThreadPoolExecutor(
+        resolvers = new QueuingPool(
                 MAX_RESOLVERS,
-                MAX_RESOLVERS,
-                RESOLVER_KEEP_ALIVE_SECONDS,
-                TimeUnit.SECONDS,
+                Duration.ofSeconds(RESOLVER_KEEP_ALIVE_SECONDS),
                 new LinkedBlockingQueue<>(MAX_WAITING_LOOKUPS),
                 named("balsa-resolver-" + owner));
-        resolvers.allowCoreThreadTimeOut(true);
+        releaseStandby = ThreadShortage.prepare();
+        try {
+            group = NettyVersions.require("Balsa", newGroup);
+            startLoops();
+        } catch (RuntimeException | Error failure) {
+            if (group != null) {
+                ThreadShortage.afterwards(this::discardLoops);
+            }
+            releaseStandby.run();
+            throw failure;
+        }
+    }
+
+    /** A loop needs its thread to close its selector. */
+    private void discardLoops() {
+        startLoops();
+        stopLoops();
+    }
+
+    /** Netty would start each loop with its first connection, and fail that connection if no thread can start. */
+    private void startLoops() {
+        group.forEach(loop -> loop.execute(() -> {}));
     }
 
     /**
@@ -134,6 +156,7 @@ public final class NetworkThreads implements AutoCloseable {
                         "the network thread {} has died; another one replaces it, and reconnects",
                         Thread.currentThread().getName());
                 var unused = dead.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                ThreadShortage.start(this::startLoops);
             }
         }
         onDeath.forEach(Runnable::run);
@@ -229,19 +252,37 @@ public final class NetworkThreads implements AutoCloseable {
         return false;
     }
 
-    /** Ends the threads and all their connections. Waits for this, unless called on one of them. */
+    /**
+     * Ends the threads and all their connections. Waits for this, unless called on one of them. While no thread
+     * can start, they stay: their end needs the thread of Netty's global executor, which never recovers from a start
+     * that fails.
+     */
     @Override
     public void close() {
         synchronized (this) {
             isReplaceable = false;
         }
         resolvers.shutdownNow();
-        var terminated = group.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        if (!isCurrentThreadOneOfThem()) {
-            terminated.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            joinLoops();
+        if (!ThreadShortage.canStartThread()) {
+            ThreadShortage.afterwards(this::stopLoops);
+        } else {
+            stopLoops();
+            if (!isCurrentThreadOneOfThem()) {
+                awaitLoops();
+            }
         }
+        releaseStandby.run();
         ClassUnloading.finish();
+    }
+
+    private void stopLoops() {
+        var unused = group.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Not for the group's own future, which the global executor completes. */
+    private void awaitLoops() {
+        group.forEach(loop -> loop.terminationFuture().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        joinLoops();
     }
 
     /** An event loop reports its end a moment before its thread has ended. */

@@ -3,7 +3,7 @@ package io.balsa.raft.network.peer;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
@@ -30,7 +30,7 @@ final class KnownPeersSaver implements FallibleTask {
 
     KnownPeersSaver(NodeId self, KnownPeers knownPeers) {
         this.knownPeers = knownPeers;
-        this.thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("balsa-peers-" + self));
+        this.thread = new SchedulingPool("balsa-peers-" + self);
         if (knownPeers.isOnDisk()) {
             // A random start, so that servers that started together on one disk do not write at the same time.
             long firstMillis = ThreadLocalRandom.current().nextLong(PERIOD_MILLIS);

@@ -2,7 +2,7 @@ package io.balsa.raft.storage.log;
 
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.LogStorage;
 import java.util.List;
@@ -71,8 +71,7 @@ final class GroupLog implements LogStorage {
      */
     static void shielded(Runnable sync) {
         try {
-            CompletableFuture.runAsync(sync, task -> DaemonThreads.create("balsa-log-sync", task)
-                            .start())
+            CompletableFuture.runAsync(sync, task -> ThreadShortage.startThread("balsa-log-sync", task))
                     .join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof Error error) {

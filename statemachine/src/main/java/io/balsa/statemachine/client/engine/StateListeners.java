@@ -3,6 +3,7 @@ package io.balsa.statemachine.client.engine;
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.SessionListener;
@@ -37,14 +38,14 @@ public final class StateListeners {
         /** Calls the listener after its earlier calls. */
         void call(String what, Consumer<SessionListener> call) {
             CompletableFuture<Void> called = new CompletableFuture<>();
-            Runnable task = () -> {
+            Runnable task = Urgent.like(listener, () -> {
                 try {
                     call.accept(listener);
                 } catch (RuntimeException | Error e) {
                     LISTENER_FAILED.log(what, e);
                 }
                 called.complete(null);
-            };
+            });
             Runnable handOver = () -> events.execute(task);
             loop.follow(latest, (done, failure) -> FullHeap.retry(handOver));
             latest = called;

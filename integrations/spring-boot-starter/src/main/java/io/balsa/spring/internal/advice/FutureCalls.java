@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.advice;
 
 import io.balsa.raft.client.Futures;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.held.HeldByThread;
 import io.balsa.spring.internal.held.Permit;
@@ -77,13 +77,13 @@ final class FutureCalls {
     static void follow(CompletionStage<?> work, Permit permit, CompletableFuture<Object> result) {
         // On a thread of its own: the caller's continuations may block, and all threads of a pool may be blocked
         // already.
-        Registration loss = permit.held().onLost(() -> DaemonThreads.create("balsa-lock-lost", () -> {
+        Registration loss = permit.held()
+                .onLost(() -> ThreadShortage.startThread("balsa-lock-lost", () -> {
                     if (work instanceof CompletableFuture<?> future) {
                         future.cancel(true);
                     }
                     result.completeExceptionally(permit.held().lost());
-                })
-                .start());
+                }));
         work.whenComplete((value, failure) -> {
             loss.close();
             finish(permit, result, value, failure);

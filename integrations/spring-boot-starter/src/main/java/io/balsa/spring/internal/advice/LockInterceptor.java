@@ -10,6 +10,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeftOutRuns;
 import io.balsa.spring.internal.held.CallKeys;
@@ -273,7 +274,7 @@ final class LockInterceptor implements MethodInterceptor {
         }
         Object value;
         HeldByThread.enter(held);
-        try (Registration loss = held.onLost(work::interrupt)) {
+        try (Registration loss = held.onLost(Urgent.task(work::interrupt))) {
             Objects.requireNonNull(loss);
             value = call.proceed();
         } catch (Exception failure) {

@@ -5,6 +5,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.spring.LeadershipGainedEvent;
 import io.balsa.spring.LeadershipLostEvent;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class Election implements LeadershipListener {
         LOG.info("this instance leads election '{}' from now on, with token {}", name, lease.token());
         term = begun;
         observers.forEach(ApplicationThreads.shared()::execute);
-        lease.onLost(begun::end);
+        lease.onLost(Urgent.task(begun::end));
         // Listeners run work of the leader, too.
         HeldByThread.enter(begun);
         try {

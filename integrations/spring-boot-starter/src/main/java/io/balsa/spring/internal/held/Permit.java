@@ -2,6 +2,7 @@ package io.balsa.spring.internal.held;
 
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +58,7 @@ public final class Permit {
         List<Registration> borrowed =
                 held.leases().stream().map(ThreadBoundLock::workUnder).toList();
         try (Works.Work work = works.begin();
-                Registration loss = held.onLost(work::interrupt);
+                Registration loss = held.onLost(Urgent.task(work::interrupt));
                 Registration scope = HeldByThread.enter(held, outer)) {
             Objects.requireNonNull(loss);
             Objects.requireNonNull(scope);

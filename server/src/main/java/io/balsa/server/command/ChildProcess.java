@@ -10,13 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** A command that uses the input and output of this process, and can be ended together with its descendants. */
 final class ChildProcess {
+    private static final long POLL_MILLIS = 20;
+
     private final Process process;
 
     private ChildProcess(Process process) {
@@ -90,11 +88,16 @@ final class ChildProcess {
     void endTree(Duration grace) {
         List<ProcessHandle> tree = tree();
         tree.forEach(ProcessHandle::destroy);
-        CompletableFuture<?>[] ends = tree.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new);
+        long beganNanos = System.nanoTime();
         try {
-            CompletableFuture.allOf(ends).get(grace.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            killForcibly(tree);
+            // It polls, since onExit needs a thread for each process, and the command may have left none.
+            while (tree.stream().anyMatch(ProcessHandle::isAlive)) {
+                if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(grace) >= 0) {
+                    killForcibly(tree);
+                    return;
+                }
+                Thread.sleep(POLL_MILLIS);
+            }
         } catch (InterruptedException e) {
             killForcibly(tree);
             Thread.currentThread().interrupt();

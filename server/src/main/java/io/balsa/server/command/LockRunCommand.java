@@ -6,6 +6,8 @@ import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.Urgent;
+import io.balsa.raft.port.DaemonThreads;
 import io.balsa.server.ExitCode;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionExpiredException;
@@ -13,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +70,12 @@ final class LockRunCommand extends ClusterCommand {
     // Guarded by this: after a signal, the command must not start.
     private Optional<ChildProcess> child = Optional.empty();
 
-    private final AtomicReference<Thread> ending = new AtomicReference<>();
+    /** Completed with the running command when the lock is lost, or with nothing when there is none to end any more. */
+    private final CompletableFuture<Optional<ChildProcess>> toEnd = new CompletableFuture<>();
+
+    /** Starts before the command, which may use up all processes that the system allows. */
+    private final Thread ending =
+            DaemonThreads.create("balsa-lock-run-end", () -> toEnd.join().ifPresent(this::end));
 
     @SuppressWarnings("try") // the resources are only used by being open
     @Override
@@ -102,17 +109,20 @@ final class LockRunCommand extends ClusterCommand {
 
     private int runUnder(LockLease lease, StoppableWait wait) throws InterruptedException {
         try (lease) {
+            ending.start();
             Optional<ChildProcess> started = start(lease, wait);
             if (started.isEmpty()) {
                 return notRun(wait);
             }
             Thread hook = new Thread(() -> started.get().endTree(killAfter), "balsa-lock-run-hook");
             Runtime.getRuntime().addShutdownHook(hook);
-            lease.onLost(() -> onLost(started.get()));
+            lease.onLost(Urgent.task(() -> toEnd.complete(started)));
             Orphans.reapIfFirstProcess(started.get().pid(), output);
             int exitCode = started.get().await();
             removeUnlessShuttingDown(hook);
             return isHeldToTheEnd(lease) ? exitCode : lost();
+        } finally {
+            toEnd.complete(Optional.empty());
         }
     }
 
@@ -138,21 +148,17 @@ final class LockRunCommand extends ClusterCommand {
         child.ifPresentOrElse(running -> running.forward(signal), () -> wait.stop(signal));
     }
 
-    /** Called on a thread of the lock, so it must not block. */
-    private void onLost(ChildProcess running) {
-        Thread thread = new Thread(() -> running.endTree(killAfter), "balsa-lock-run-end");
+    private void end(ChildProcess running) {
         // Queued, since the command must stop even if standard error blocks.
         Log.queue().offer(() -> output.note("lock '" + name + "' was lost; ending the command"), 0);
-        ending.set(thread);
-        thread.start();
+        running.endTree(killAfter);
     }
 
     private int lost() throws InterruptedException {
-        Thread thread = ending.get();
-        if (thread == null) {
+        if (toEnd.complete(Optional.empty())) {
             output.note("lock '" + name + "' was lost before the command ended");
         } else {
-            thread.join();
+            ending.join();
             Log.queue().flush();
         }
         return ExitCode.LOCK_LOST.code();
@@ -160,7 +166,7 @@ final class LockRunCommand extends ClusterCommand {
 
     /** If this process was paused, the command may end before the loss of the lock is known here. */
     private boolean isHeldToTheEnd(LockLease lease) {
-        if (ending.get() != null || !lease.isValid()) {
+        if (toEnd.isDone() || !lease.isValid()) {
             return false;
         }
         try {

@@ -5,7 +5,6 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
-import org.slf4j.event.Level;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -25,6 +24,14 @@ public final class Log {
     static {
         // The first line may meet a full heap, and an initializer that has failed never runs again.
         Level[] unused = Level.values();
+    }
+
+    /** SLF4J has its own only since 1.7.15. */
+    private enum Level {
+        DEBUG,
+        INFO,
+        WARN,
+        ERROR
     }
 
     private final Logger logger;

@@ -141,9 +141,11 @@ final class ProposalQueue {
         if (appended.size() >= MAX_SESSIONS) {
             appended.clear();
         }
-        if (next.session != PLAIN.session()
-                && envelopeOf(next.proposal).after() <= appended.getOrDefault(salted(next.session), Long.MAX_VALUE)) {
-            appended.put(salted(next.session), next.sequence);
+        if (next.session != PLAIN.session()) {
+            long last = appended.get(salted(next.session));
+            if (last == NO_SEQUENCE || envelopeOf(next.proposal).after() <= last) {
+                appended.put(salted(next.session), next.sequence);
+            }
         }
         return remove(next);
     }

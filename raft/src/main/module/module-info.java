@@ -62,6 +62,8 @@ module io.balsa.raft {
             io.balsa.lock,
             io.balsa.spring,
             io.balsa.statemachine;
+    exports io.balsa.raft.libraries to
+            io.balsa.statemachine;
     exports io.balsa.raft.logging to
             io.balsa.backends,
             io.balsa.cap,

@@ -54,6 +54,7 @@ class ArchitectureTest {
     private static final String MEMORY = ROOT + ".memory";
     private static final String ASSEMBLY = ROOT + ".assembly";
     private static final String HEAP = ROOT + ".heap";
+    private static final String LIBRARIES = ROOT + ".libraries";
     private static final String LOGGING = ROOT + ".logging";
     private static final String POOLS = ROOT + ".pools";
     private static final String TLS = ROOT + ".tls";
@@ -193,7 +194,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE =
-            ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE + ".metadata", PROTO, TLS, HEAP, NETWORK);
+            ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE + ".metadata", PROTO, TLS, HEAP, LIBRARIES, NETWORK);
 
     /** Servers forward requests as clients, and the port for peers also serves the clients of groups. */
     @ArchTest
@@ -214,7 +215,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ASSEMBLY_KNOWS_NO_CLIENT =
-            ours(ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, STORAGE, NETWORK, MEMORY, MEMBERS, ASSEMBLY);
+            ours(ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, STORAGE, NETWORK, MEMORY, MEMBERS, HEAP, ASSEMBLY);
 
     /** That package is for applications. */
     @ArchTest

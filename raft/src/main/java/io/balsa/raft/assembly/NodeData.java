@@ -4,7 +4,9 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.heap.PrimitiveTables;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.network.connection.NetworkLibraries;
 import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
@@ -43,6 +45,9 @@ public final class NodeData {
      * @param path empty for a node whose data is in memory
      */
     public static NodeData open(OpenParts parts, NodeSettings settings, Optional<Path> path) {
+        // Checked first, so that a node that can't run creates no directory.
+        PrimitiveTables.requireAgrona();
+        NetworkLibraries.requireProtobuf();
         return new NodeData(
                 settings.clusterId,
                 settings.id,

@@ -1,6 +1,8 @@
 package io.balsa.raft.heap;
 
+import io.balsa.raft.libraries.RequiredLibrary;
 import java.security.SecureRandom;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /** What makes Agrona's tables safe on the path of a request. Thread-safe. */
 public final class PrimitiveTables {
@@ -17,6 +19,17 @@ public final class PrimitiveTables {
     private static final long SALT = new SecureRandom().nextLong();
 
     private PrimitiveTables() {}
+
+    /**
+     * Uses the newest feature of Agrona that a node needs.
+     *
+     * @throws IllegalStateException that names the dependency to declare
+     */
+    public static void requireAgrona() {
+        RequiredLibrary.AGRONA.require(() -> {
+            var unused = new Long2ObjectHashMap<>(CAPACITY, LOAD_FACTOR).values();
+        });
+    }
 
     /**
      * The key for a number that a client chooses; applied to a key, it returns the number. Agrona's hash function is

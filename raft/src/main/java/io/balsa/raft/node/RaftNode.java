@@ -7,6 +7,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.heap.HaltReason;
+import io.balsa.raft.heap.PrimitiveTables;
 import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.hosted.HostedMachine;
@@ -96,6 +97,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     private boolean closed;
 
     private RaftNode(NodeDescription description) {
+        PrimitiveTables.requireAgrona();
         description.check();
         this.description = description;
         this.id = description.id;

@@ -38,10 +38,9 @@ public final class LogBinding {
         }
         String version = LoggerFactory.class.getPackage().getImplementationVersion();
         String jar = binding.getPath().replaceFirst("!?/META-INF/.*", "").replaceFirst(".*/", "");
-        return Optional.of(
-                "Nothing is logged: slf4j-api " + (version == null ? "1" : version)
-                        + " can't use the binding " + jar
-                        + ", which needs version 2. Import io.balsa:balsa-bom in dependencyManagement, or declare org.slf4j:slf4j-api in version 2.");
+        return Optional.of("Nothing is logged: slf4j-api " + (version == null ? "1" : version)
+                + " can't use the binding " + jar
+                + ", which needs version 2. Declare org.slf4j:slf4j-api as a dependency, in version 2.");
     }
 
     private static boolean hasProviders(ClassLoader loader) {

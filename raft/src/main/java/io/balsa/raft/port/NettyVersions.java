@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -48,17 +49,31 @@ public final class NettyVersions {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof LinkageError
                     && String.valueOf(cause.getMessage()).replace('/', '.').contains("io.netty.")) {
-                return Optional.of(
-                        user + " does not work with " + present() + ": " + cause
-                                + "; import io.balsa:balsa-bom in dependencyManagement, which gives all jars of Netty one version");
+                return Optional.of(advice(user, cause.toString()));
             }
         }
         return Optional.empty();
     }
 
-    /** Such as "Netty 4.1.118.Final (netty-common) beside 4.2.20.Final (netty-buffer, netty-transport)". */
-    private static String present() {
-        Map<String, TreeSet<String>> jars = new TreeMap<>();
+    /** Whether the jars of Netty state more than one version. They may work together nonetheless. */
+    public static boolean areMixed() {
+        return jarsByVersion().size() > 1;
+    }
+
+    /** Says that something does not work with these jars, and what to declare. */
+    public static String advice(String user, String evidence) {
+        Map<String, Set<String>> jars = jarsByVersion();
+        // A framework's parent POM may pin some jars, so only its own version can align them all.
+        String version = jars.size() > 1
+                ? "the version that your framework or library uses, so that all jars of Netty have one version"
+                : "a version that " + user + " supports";
+        return user + " does not work with " + describe(jars) + ": " + evidence
+                + "; import io.netty:netty-bom first in dependencyManagement, in " + version;
+    }
+
+    /** Empty if the jars don't state their versions, or can't be read. */
+    private static Map<String, Set<String>> jarsByVersion() {
+        Map<String, Set<String>> jars = new TreeMap<>();
         try {
             for (URL file :
                     Collections.list(NettyVersions.class.getClassLoader().getResources(FILE))) {
@@ -74,10 +89,15 @@ public final class NettyVersions {
                 }
             }
         } catch (IOException e) {
-            return "this Netty, whose versions can't be read (" + e + ")";
+            return Map.of();
         }
+        return jars;
+    }
+
+    /** Such as "Netty 4.1.118.Final (netty-common) beside 4.2.20.Final (netty-buffer, netty-transport)". */
+    private static String describe(Map<String, Set<String>> jars) {
         if (jars.size() < 2) {
-            return "Netty " + String.join("", jars.keySet());
+            return jars.isEmpty() ? "this Netty" : "Netty " + String.join("", jars.keySet());
         }
         return "Netty "
                 + jars.entrySet().stream()

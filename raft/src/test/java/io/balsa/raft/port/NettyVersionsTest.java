@@ -17,6 +17,8 @@ class NettyVersionsTest {
                 }))
                 .withMessageMatching(
                         "Lettuce 7\\.7\\.0 does not work with Netty 4\\.\\d+\\.\\d+\\.Final: .*io/netty/channel/IoHandler.*")
+                .withMessageContaining("import io.netty:netty-bom")
+                .withMessageEndingWith("in a version that Lettuce 7.7.0 supports")
                 .withCause(missing);
     }
 

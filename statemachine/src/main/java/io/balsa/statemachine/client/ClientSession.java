@@ -127,6 +127,7 @@ public final class ClientSession implements Session {
             SessionOptions options,
             SessionRuntime runtime,
             UnaryOperator<String> explanation) {
+        requireProtobuf(closeClient);
         FullHeap.prepare(BackgroundClasses.class);
         if (options.opensInBackground()) {
             return notYetOpen(client, closeClient, options, runtime, explanation, false);
@@ -150,7 +151,18 @@ public final class ClientSession implements Session {
     /** Makes a session that is opened at the cluster only when a command needs it. */
     public static ClientSession onDemand(
             RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime) {
+        requireProtobuf(closeClient);
         return notYetOpen(client, closeClient, options, runtime, UnaryOperator.identity(), true);
+    }
+
+    /** For a client that the application has built, whose own start has checked only what connections need. */
+    private static void requireProtobuf(Runnable closeClient) {
+        try {
+            StateMessages.requireProtobuf();
+        } catch (IllegalStateException rejected) {
+            closeClient.run();
+            throw rejected;
+        }
     }
 
     private static ClientSession notYetOpen(
@@ -180,6 +192,7 @@ public final class ClientSession implements Session {
      */
     public static CompletableFuture<ClientSession> openAsync(
             RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime) {
+        requireProtobuf(closeClient);
         if (options.opensInBackground()) {
             return CompletableFuture.completedFuture(open(client, closeClient, options, runtime));
         }

@@ -58,6 +58,7 @@ public final class SessionConnector {
             BiFunction<List<String>, String, ClientMachine> machineOf,
             Opening opening,
             boolean mayBlock) {
+        StateMessages.requireProtobuf();
         List<HostAndPort> servers = Arrays.stream(addresses.split(",", -1))
                 .map(address -> HostAndPort.parse(address.strip()))
                 .distinct()

@@ -39,6 +39,7 @@ import io.balsa.raft.verify.Verifier;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.AuditLog;
+import io.balsa.statemachine.client.StateMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,7 @@ final class NodeAssembly {
     }
 
     static CoordinationNode start(CoordinationNode.Builder description) {
+        StateMessages.requireProtobuf();
         NodeAssembly assembly = new NodeAssembly(description);
         // Checked before anything is opened.
         RaftOptions options = description.options.build();

@@ -98,7 +98,8 @@ class VersionsIT {
                 Libraries.OWN.withOneOf(Libraries.SPRING_BOOT_3, artifact),
                 directory);
         assertThat(ended.errors()).anySatisfy(line -> assertThat(line)
-                .contains("Balsa does not work with Netty 4.1.", "(" + artifact + ") beside 4.2.", "balsa-bom"));
+                .contains(
+                        "Balsa does not work with Netty 4.1.", "(" + artifact + ") beside 4.2.", "io.netty:netty-bom"));
         assertThat(ended.exitCode()).isNotZero();
     }
 
@@ -111,7 +112,7 @@ class VersionsIT {
                 .filteredOn(line -> line.contains("Nothing is logged"))
                 .singleElement()
                 .asString()
-                .contains("slf4j-api 1.7.36", "slf4j-nop-2.", "balsa-bom");
+                .contains("slf4j-api 1.7.36", "slf4j-nop-2.", "org.slf4j:slf4j-api");
         assertThat(ended.exitCode()).isZero();
     }
 

@@ -62,6 +62,7 @@ public final class NetworkThreads implements AutoCloseable {
 
     /** @param newLoops creates the event loops with threads of the given factory */
     private NetworkThreads(String owner, Function<ThreadFactory, EventLoopGroup> newLoops) {
+        NetworkLibraries.require();
         newGroup = () -> newLoops.apply(remembered(named("balsa-network-" + owner)));
         resolvers = new QueuingPool(
                 MAX_RESOLVERS,

@@ -1,6 +1,7 @@
 package io.balsa.raft.network.connection;
 
 import io.balsa.raft.network.wire.ClientPurpose;
+import io.balsa.raft.port.NettyVersions;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ public final class ProcessLimits {
     public static long directBytes() {
         // This is the first use of Netty in a node.
         ClassUnloading.prepare();
-        long bytes = PlatformDependent.maxDirectMemory();
+        long bytes = NettyVersions.require("Balsa", () -> PlatformDependent.maxDirectMemory());
         return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.network.connection;
 
 import io.balsa.raft.logging.Log;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
@@ -37,13 +36,8 @@ public final class Sockets {
     /** Creates the event loops of a client, of the only class that exists both in Netty 4.1, which Spring Boot 3 uses, and in Netty 4.2. */
     @SuppressWarnings("deprecation")
     static EventLoopGroup newLoops(int count, ThreadFactory threads) {
-        checkBuffers();
+        NetworkLibraries.useNetty();
         return new NioEventLoopGroup(count, threads);
-    }
-
-    /** If its jar does not fit, this fails here, and not later on each connection. */
-    private static void checkBuffers() {
-        Unpooled.buffer(1).release();
     }
 
     /**
@@ -53,7 +47,7 @@ public final class Sockets {
      */
     @SuppressWarnings("deprecation")
     static EventLoopGroup newLoopsOfNode(int count, ThreadFactory threads, boolean runsCallbacks) {
-        checkBuffers();
+        NetworkLibraries.useNettyOfNode();
         try {
             if (Epoll.isAvailable()) {
                 return newLoop(

@@ -1,11 +1,13 @@
 package io.balsa.raft.network.connection;
 
 import io.balsa.raft.port.CertificateLife;
+import io.balsa.raft.port.NettyVersions;
 import io.balsa.raft.tls.PeerCertificate;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetAddress;
@@ -19,6 +21,8 @@ import javax.net.ssl.SSLEngine;
 public final class Tls {
     /** For connections in plain text. */
     public static final Tls NONE = inPlainText(InetAddress::isLoopbackAddress);
+
+    private static final NettyTrial TRIAL = new NettyTrial();
 
     private final Optional<TlsContext> context;
     private final Predicate<InetAddress> isOnThisMachine;
@@ -56,7 +60,12 @@ public final class Tls {
             return NONE;
         }
         requireHandler();
-        return new Tls(options.map(TlsContext::open), InetAddress::isLoopbackAddress);
+        // Old versions of that jar lack this class, which explains a failed handshake.
+        NettyVersions.require("Balsa", () -> SslClosedEngineException.class);
+        TlsContext context = TlsContext.open(options.get());
+        // The handler rejects the echo of its own hello, but by then it has written, read and failed.
+        TRIAL.run(() -> handler(context.dialing("localhost")));
+        return new Tls(Optional.of(context), InetAddress::isLoopbackAddress);
     }
 
     private static void requireHandler() {

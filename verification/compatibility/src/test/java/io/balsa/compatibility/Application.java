@@ -69,11 +69,24 @@ final class Application {
 
     /** The part of a document's XML that names the artifact. */
     static String fromDocument(String document, String artifact) throws IOException {
+        return block(document, "xml", "<artifactId>" + artifact + "<");
+    }
+
+    private static String block(String document, String language, String text) throws IOException {
         return Stream.of(Files.readString(ROOT.resolve(document)).split("```"))
-                .filter(block -> block.startsWith("xml") && block.contains("<artifactId>" + artifact + "<"))
+                .filter(block -> block.startsWith(language) && block.contains(text))
                 .findFirst()
                 .orElseThrow()
-                .substring("xml".length());
+                .substring(language.length());
+    }
+
+    /** Adds the class of a document that contains the text. Documents leave out the package and the imports. */
+    Application withClassOf(String document, String text, String name, List<String> imports) throws IOException {
+        StringBuilder source = new StringBuilder("package shop;\n");
+        imports.forEach(type -> source.append("import ").append(type).append(";\n"));
+        source.append(block(document, "java", text));
+        Files.writeString(directory.resolve("src/main/java/shop").resolve(name + ".java"), source);
+        return this;
     }
 
     Application with(Path source, String name) throws IOException {

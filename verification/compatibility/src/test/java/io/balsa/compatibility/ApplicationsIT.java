@@ -19,6 +19,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Builds applications as their developers do, outside the checkout, and with a local repository of Maven that is empty but for Balsa. Each
@@ -192,6 +194,88 @@ class ApplicationsIT {
                 "--balsa.in-memory=true",
                 "--spring.main.web-application-type=none");
         assertThat(ended.output()).contains(LOCKED).anyMatch(line -> line.contains(" INFO ") && line.contains("balsa"));
+    }
+
+    @Test
+    @Tag("full")
+    void quarkus() throws Exception {
+        inFramework("quarkus", "@Startup", "io.quarkus.runtime.Startup", "jakarta.enterprise.inject.Produces")
+                .runMaven("package", "-Dmaven.test.skip=true");
+        Path jar = directory.resolve("target/quarkus-app/quarkus-run.jar");
+        expectLocks(
+                Program.run(Jdk.ofThisTest(), List.of("-jar", jar.toString()), directory),
+                "> request: true",
+                "> shutdown event: true",
+                "> destroy: true");
+    }
+
+    /** Its parent pins only some jars of Netty, so {@code balsa-bom} alone would mix two versions. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void micronaut(boolean importsBoms) throws Exception {
+        Application application = inFramework("micronaut", "@Factory", "io.micronaut.context.annotation.*");
+        if (importsBoms) {
+            String netty = dependency("io.netty", "netty-bom", "${netty.version}")
+                    .replace("</dependency>", "<type>pom</type><scope>import</scope></dependency>");
+            application.replace(
+                    "pom.xml", Map.of("<!-- BOMs -->", bom().replace("<dependencies>", "<dependencies>" + netty)));
+        }
+        application.buildWithLibraries("compile", true);
+        expectLocks(run(application, "shop.Shop"), "> request: true", "> destroy: true");
+    }
+
+    /** @param annotation marks the framework's class in the manual */
+    private Application inFramework(String name, String annotation, String... ownImports) throws IOException {
+        List<String> imports = new ArrayList<>(List.of(ownImports));
+        imports.addAll(List.of(
+                "io.balsa.lock.*",
+                "io.balsa.statemachine.node.CoordinationNode",
+                "io.balsa.statemachine.session.Session",
+                "jakarta.annotation.PreDestroy",
+                "jakarta.inject.Singleton"));
+        return plain().copyOf(
+                        "verification/compatibility/src/test/applications/" + name,
+                        Map.of("<!-- Balsa -->", Application.fromDocument("README.md", "balsa-lock")))
+                .with(Path.of("applications/frameworks/Nodes.java"), "shop/Nodes.java")
+                .withClassOf("docs/embedding.md", annotation, "Locks", imports);
+    }
+
+    private static void expectLocks(Ended ended, String... lines) {
+        assertThat(ended.output().stream().filter(line -> line.startsWith("> ")))
+                .as("%s%n%s", ended.output(), ended.errors())
+                .containsExactly(lines);
+        assertThat(ended.exitCode()).isZero();
+    }
+
+    /** The driver's Protobuf is nearer than Balsa's, so Maven picks it. */
+    @ParameterizedTest
+    @CsvSource({"8.0.33, 3.21.9", "9.1.0, 4.26.1"})
+    @Tag("full")
+    void theDriverOfMySqlBringsAProtobufThatTheStartNames(String driver, String protobuf) throws Exception {
+        Application application = plain().with(Path.of(THREE_NODES), "balsa/program/ThreeNodes.java");
+        String libraries = Application.fromDocument("README.md", "balsa-lock")
+                + dependency("com.mysql", "mysql-connector-j", driver)
+                + LOG;
+        application.build("compile", bom(), "<dependencies>" + libraries + "</dependencies>");
+        assertThat(run(application, Program.THREE_NODES).errors()).anySatisfy(line -> assertThat(line)
+                .contains("protobuf-java-" + protobuf + ".jar", "declare com.google.protobuf:protobuf-java"));
+
+        FileSystemUtils.deleteRecursively(directory.resolve("libraries"));
+        String declared = dependency("com.google.protobuf", "protobuf-java", "4.28.2");
+        application.build("compile", bom(), "<dependencies>" + libraries + declared + "</dependencies>");
+        expectLockAndLog(run(application, Program.THREE_NODES));
+    }
+
+    @Test
+    @Tag("full")
+    void aeronKeepsItsAgronaIfTheApplicationDeclaresIt() throws Exception {
+        Application application = plain().with(Path.of(THREE_NODES), "balsa/program/ThreeNodes.java")
+                .with(Path.of("applications/aeron/Library.java"), "Library.java");
+        String aeron = dependency("io.aeron", "aeron-driver", "1.44.1") + dependency("org.agrona", "agrona", "1.23.1");
+        application.build("compile", bom(), dependencies(aeron));
+        expectLockAndLog(run(application, Program.THREE_NODES));
+        assertThat(run(application, "Library").output()).contains("works");
     }
 
     @Test

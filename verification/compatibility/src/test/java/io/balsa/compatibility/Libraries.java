@@ -1,8 +1,11 @@
 package io.balsa.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -49,6 +52,28 @@ enum Libraries {
                         jars().stream().filter(jar -> !artifact(jar).equals(artifact)),
                         other.jars().stream().filter(jar -> artifact(jar).equals(artifact)))
                 .toList();
+    }
+
+    /**
+     * Balsa's own versions with the jars for TLS, but for some of the directory {@code boundaries}.
+     *
+     * @param names globs without {@code .jar}, separated by spaces
+     */
+    static List<Path> ownBut(String names) throws IOException {
+        TreeMap<String, Path> byName = new TreeMap<>();
+        Stream.concat(OWN.jars().stream(), jars("tls").stream()).forEach(jar -> byName.put(artifact(jar), jar));
+        for (String name : names.split(" ", -1)) {
+            if (name.startsWith("netty-all")) {
+                byName.keySet().removeIf(artifact -> artifact.startsWith("netty-"));
+            }
+            PathMatcher glob = ALL.getFileSystem().getPathMatcher("glob:" + name + ".jar");
+            List<Path> found = jars("boundaries").stream()
+                    .filter(jar -> glob.matches(jar.getFileName()))
+                    .toList();
+            assertThat(found).as("%s, which pom.xml must copy", name).isNotEmpty();
+            found.forEach(jar -> byName.put(artifact(jar), jar));
+        }
+        return List.copyOf(byName.values());
     }
 
     private static List<Path> jars(String directory) throws IOException {

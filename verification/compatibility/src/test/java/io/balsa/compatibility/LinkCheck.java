@@ -164,7 +164,7 @@ final class LinkCheck {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             // The compiler has checked the JDK, whose caller-sensitive methods this lookup may not resolve.
-            if (owner.startsWith("java/") || owner.startsWith("[")) {
+            if (owner.startsWith("java/") || owner.startsWith("javax/net/") || owner.startsWith("[")) {
                 return;
             }
             attempt(() -> {

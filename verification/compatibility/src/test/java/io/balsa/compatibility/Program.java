@@ -55,11 +55,15 @@ final class Program {
 
     /** Runs {@code java} with a directory and free ports as the first arguments of the program. */
     static Ended run(Jdk jdk, List<String> program, Path directory, String... arguments) throws Exception {
+        return run(jdk, program, directory, PORTS, arguments);
+    }
+
+    static Ended run(Jdk jdk, List<String> program, Path directory, int ports, String... arguments) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of(jdk.java(), "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(program);
         command.add(directory.resolve("data").toString());
-        LocalPorts.free(PORTS).forEach(port -> command.add(port.toString()));
+        LocalPorts.free(ports).forEach(port -> command.add(port.toString()));
         command.addAll(List.of(arguments));
         Path output = directory.resolve("output");
         Path errors = directory.resolve("errors");

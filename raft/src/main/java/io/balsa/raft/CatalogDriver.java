@@ -147,7 +147,7 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
         if (workers.isShutdown()) {
             throw new NotAppliedException("node " + self + " is closed");
         }
-        workers.execute(work);
+        ThreadShortage.start(() -> startWorker(work));
     }
 
     /** Responds to a request for {@link HostService#PART}. The network's thread must not wait for the catalog. */

@@ -40,6 +40,7 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.placement.BootstrapConsent;
 import io.balsa.raft.placement.GroupBootstraps;
 import io.balsa.raft.placement.LeaderBalance;
+import io.balsa.raft.pools.KeptThreadQueue;
 import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
@@ -209,7 +210,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         hardStateThreads = new QueuingPool(
                 MAX_SAVING_VOTES,
                 Duration.ofSeconds(IDLE_SECONDS),
-                new LinkedBlockingQueue<>(),
+                new KeptThreadQueue(Integer.MAX_VALUE),
                 DaemonThreads.named("balsa-votes-" + description.id));
         parts.<AutoCloseable>keep("vote threads", hardStateThreads::shutdown);
         host = parts.keep(

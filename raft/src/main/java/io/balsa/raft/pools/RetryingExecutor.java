@@ -4,22 +4,23 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps the tasks for which an application's executor can't start a thread, and offers them again in their order.
- * Thread-safe.
+ * Keeps the tasks for which an application's executor can't start a thread, and offers them again in their order. That
+ * happens on a thread of its own, since the executor is application code, and may block. Thread-safe.
  */
 public final class RetryingExecutor implements Executor {
-    private static final String FALLBACK_THREAD = "balsa-application";
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Executor target;
 
     /** A task stays here until the target has taken it, so that later ones queue behind it. */
     private final Queue<Once> backlog = new ConcurrentLinkedQueue<>();
 
-    /** Whether {@link ThreadShortage} will offer the backlog. Guarded by this. */
+    /** Whether a thread offers the backlog, or is about to. Guarded by this. */
     private boolean isRetrying;
 
     public RetryingExecutor(Executor target) {
@@ -29,38 +30,58 @@ public final class RetryingExecutor implements Executor {
     @Override
     public void execute(Runnable task) {
         Once once = new Once(task);
-        if (backlog.isEmpty()) {
-            try {
-                target.execute(once);
-                return;
-            } catch (OutOfMemoryError | InternalError noThread) {
-                if (once.get()) {
-                    // The task itself has failed, on this thread.
-                    throw noThread;
-                }
-            }
+        if (!backlog.isEmpty() || !offer(once)) {
+            keep(once);
         }
-        keep(once);
+    }
+
+    /** Returns false if the target has no thread. */
+    private boolean offer(Once task) {
+        try {
+            target.execute(task);
+            return true;
+        } catch (OutOfMemoryError | InternalError noThread) {
+            if (task.get()) {
+                // The task itself has failed, on this thread.
+                throw noThread;
+            }
+            return false;
+        }
     }
 
     private synchronized void keep(Once task) {
         if (!isRetrying) {
-            ThreadShortage.startLater(this::offerBacklog);
+            ThreadShortage.startThread("balsa-backlog", this::offerBacklog);
             isRetrying = true;
         }
-        task.isKept = true;
         backlog.add(task);
     }
 
     private void offerBacklog() {
         for (Once task = next(); task != null; task = next()) {
             try {
-                target.execute(task);
-            } catch (RejectedExecutionException tooLate) {
-                // Its submitter can no longer be told, and a future may wait for it.
-                ThreadShortage.startThread(FALLBACK_THREAD, task);
+                deliver(task);
+            } catch (RuntimeException | Error failure) {
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
             }
             backlog.remove();
+        }
+    }
+
+    private void deliver(Once task) {
+        try {
+            while (!offer(task)) {
+                // An earlier task may have left an interrupt, which would end the wait at once.
+                boolean unused = Thread.interrupted();
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        } catch (RuntimeException rejected) {
+            if (task.get()) {
+                throw rejected;
+            }
+            // Its submitter can no longer be told, and a future may wait for it.
+            task.run();
         }
     }
 
@@ -78,19 +99,13 @@ public final class RetryingExecutor implements Executor {
     private static final class Once extends AtomicBoolean implements Runnable {
         private final Runnable task;
 
-        /** Only the standby thread acts on this, and it gets the task through the backlog. */
-        private boolean isKept;
-
         Once(Runnable task) {
             this.task = task;
         }
 
         @Override
         public void run() {
-            if (isKept && ThreadShortage.isStandby()) {
-                // The executor runs tasks on its caller.
-                ThreadShortage.startThread(FALLBACK_THREAD, this);
-            } else if (!getAndSet(true)) {
+            if (!getAndSet(true)) {
                 task.run();
             }
         }

@@ -141,7 +141,7 @@ public final class ThreadShortage {
     }
 
     /** Leaves also the first attempt to the standby thread. */
-    static void startLater(Runnable start) {
+    private static void startLater(Runnable start) {
         delay(new DelayedStart(start, () -> {}));
     }
 
@@ -152,11 +152,6 @@ public final class ThreadShortage {
                 task.run();
             }
         }
-    }
-
-    /** Whether the caller is the standby thread. */
-    static boolean isStandby() {
-        return Thread.currentThread() instanceof Standby;
     }
 
     private static void delay(DelayedStart delayed) {
@@ -186,7 +181,7 @@ public final class ThreadShortage {
             standby = null;
         }
         LockSupport.unpark(exiting);
-        if (!isStandby()) {
+        if (!exiting.equals(Thread.currentThread())) {
             join(exiting);
         }
     }

@@ -32,7 +32,9 @@ public final class WorkerPool implements Executor {
     private static final long MAX_NANOS_PER_TASK = 4_000;
     private static final long STANDBY_NANOS = 50_000;
 
-    private final ExecutorService pool;
+    private final Executor pool;
+    private final Runnable shutdown;
+    private volatile boolean isClosed;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final int parallelism;
     private final AtomicInteger working = new AtomicInteger();
@@ -55,15 +57,20 @@ public final class WorkerPool implements Executor {
 
     /** @param pool has no limit of threads; it is closed with this object */
     WorkerPool(ExecutorService pool) {
-        this(pool, Integer.MAX_VALUE, pool);
+        this(pool, pool::shutdown, Integer.MAX_VALUE, pool);
     }
 
     /** @param owner a part of the threads' names */
     public WorkerPool(String owner) {
-        this(new CallbackPool(owner, THREADS), THREADS, new ApplicationThreads("balsa-callbacks-" + owner + "-spare"));
+        this(owner, new CallbackPool(owner, THREADS));
     }
 
-    private WorkerPool(ExecutorService pool, int parallelism, Executor spares) {
+    private WorkerPool(String owner, CallbackPool pool) {
+        this(pool, pool::shutdown, THREADS, new ApplicationThreads("balsa-callbacks-" + owner + "-spare"));
+    }
+
+    private WorkerPool(Executor pool, Runnable shutdown, int parallelism, Executor spares) {
+        this.shutdown = shutdown;
         this.pool = pool;
         this.parallelism = parallelism;
         this.worker = new CoalescedTask(this::submit, this::work);
@@ -89,7 +96,7 @@ public final class WorkerPool implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        if (pool.isShutdown()) {
+        if (isClosed) {
             throw new RejectedExecutionException("the node was closed");
         }
         queue.add(task);
@@ -184,6 +191,7 @@ public final class WorkerPool implements Executor {
 
     /** Takes no more tasks. The threads end after those that it has. */
     public void close() {
-        pool.shutdown();
+        isClosed = true;
+        shutdown.run();
     }
 }

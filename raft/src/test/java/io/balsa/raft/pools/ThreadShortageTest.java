@@ -120,6 +120,11 @@ class ThreadShortageTest {
                 () -> {
                     running.complete(Thread.currentThread());
                     await(isShort);
+                    for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors() + 4; i++) {
+                        CompletableFuture<Void> soon = new CompletableFuture<>();
+                        ApplicationThreads.schedule(Duration.ofMillis(5), Urgent.task(() -> soon.complete(null)));
+                        soon.join();
+                    }
                     return response.join();
                 },
                 callbacks);
@@ -133,7 +138,35 @@ class ThreadShortageTest {
                 .until(() -> running.join().getState() == Thread.State.WAITING || result.isDone());
         response.complete("done");
         assertThat(get(result)).isEqualTo("done");
+
+        limit.lift();
         get(next);
+        CountDownLatch second = new CountDownLatch(1);
+        Future<?> first = CompletableFuture.runAsync(() -> await(second), callbacks);
+        callbacks.execute(second::countDown);
+        get(first);
+    }
+
+    @AtThreadLimit
+    void anExecutorThatBlocksOrThrowsInARetryLosesNoTask(ThreadLimit limit) throws Exception {
+        Runnable unused = ThreadShortage.prepare();
+        CountDownLatch offered = new CountDownLatch(1);
+        CountDownLatch unblock = new CountDownLatch(1);
+        Executor faulty = new RetryingExecutor(task -> {
+            new Thread(offered::countDown).start();
+            await(unblock);
+            throw new IllegalStateException("on purpose");
+        });
+        limit.reach();
+        List<Future<String>> threads = List.of(threadOf(faulty), threadOf(faulty));
+        limit.lift();
+        await(offered);
+        limit.reach();
+        get(threadOf(task -> new ThreadTimer("timer").schedule(0, task)));
+        unblock.countDown();
+        assertThat(get(threads.get(0))).isEqualTo("balsa-backlog");
+        limit.lift();
+        assertThat(get(threads.get(1))).isEqualTo("balsa-backlog");
     }
 
     @AtThreadLimit
@@ -172,6 +205,26 @@ class ThreadShortageTest {
             get(addresses);
         }
         limit.awaitExit("balsa-");
+    }
+
+    @AtThreadLimit
+    void aPoolThatAFailoverNeedsKeepsOneThread(ThreadLimit limit) throws Exception {
+        QueuingPool pool =
+                new QueuingPool(4, Duration.ofNanos(1), new KeptThreadQueue(8), task -> new Thread(task, "kept"));
+        CountDownLatch together = new CountDownLatch(4);
+        for (int i = 0; i < 4; i++) {
+            pool.execute(() -> {
+                together.countDown();
+                await(together);
+            });
+        }
+        await(together);
+        Awaitility.await().until(() -> pool.getPoolSize() == 1);
+        Runnable unused = ThreadShortage.prepare();
+        limit.reach();
+        get(threadOf(pool));
+        pool.shutdown();
+        limit.awaitExit("kept");
     }
 
     @AtThreadLimit

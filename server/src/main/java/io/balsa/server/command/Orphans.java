@@ -3,12 +3,11 @@ package io.balsa.server.command;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.pools.SchedulingPool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -41,8 +40,7 @@ final class Orphans {
     @SuppressWarnings("FutureReturnValueIgnored")
     static void reapIfFirstProcess(long command, Output output) {
         if (ProcessHandle.current().pid() == FIRST_PROCESS) {
-            Orphans orphans = new Orphans(
-                    Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-orphans")), command, output);
+            Orphans orphans = new Orphans(new SchedulingPool("balsa-orphans"), command, output);
             orphans.thread.scheduleWithFixedDelay(orphans::reap, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

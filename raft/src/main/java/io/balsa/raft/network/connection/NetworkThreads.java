@@ -2,6 +2,7 @@ package io.balsa.raft.network.connection;
 
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.pools.KeptThreadQueue;
 import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.DaemonThreads;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -67,7 +67,7 @@ public final class NetworkThreads implements AutoCloseable {
         resolvers = new QueuingPool(
                 MAX_RESOLVERS,
                 Duration.ofSeconds(RESOLVER_KEEP_ALIVE_SECONDS),
-                new LinkedBlockingQueue<>(MAX_WAITING_LOOKUPS),
+                new KeptThreadQueue(MAX_WAITING_LOOKUPS),
                 named("balsa-resolver-" + owner));
         releaseStandby = ThreadShortage.prepare();
         try {

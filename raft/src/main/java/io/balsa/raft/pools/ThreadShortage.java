@@ -3,6 +3,8 @@ package io.balsa.raft.pools;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
+import java.security.AccessController;
+import java.security.PrivilegedAction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -165,10 +167,18 @@ public final class ThreadShortage {
 
     private static void ensureStandby() {
         if (standby == null) {
-            Thread starting = ContextLoaders.neutral(new Standby());
+            Thread starting = ContextLoaders.neutral(newStandby());
             starting.start();
             standby = starting;
         }
+    }
+
+    /** Before JDK 24, a new thread keeps the class loaders of all callers. This one may outlive their application. */
+    @SuppressWarnings("removal")
+    private static Thread newStandby() {
+        return Runtime.version().feature() < 24
+                ? AccessController.doPrivileged((PrivilegedAction<Thread>) Standby::new)
+                : new Standby();
     }
 
     private static void release() {

@@ -14,6 +14,8 @@ import io.balsa.testrules.AtThreadLimit;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.testrules.ThreadLimit;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -247,6 +249,38 @@ class ThreadShortageTest {
         limit.lift();
         get(threadOf(pool));
         assertThat(limit.threads(STANDBY)).isEmpty();
+    }
+
+    @AtThreadLimit
+    void theStandbyThreadKeepsNoApplicationInMemory(ThreadLimit limit) throws Exception {
+        WeakReference<ClassLoader> undeployed = deployApplication();
+        Awaitility.await().until(() -> {
+            System.gc();
+            return undeployed.get() == null;
+        });
+        assertThat(limit.threads(STANDBY)).hasSize(1);
+    }
+
+    /** Starts the standby thread, and leaves it to other applications. */
+    public static final class Application {
+        public static void deploy() {
+            Runnable unused = ThreadShortage.prepare();
+        }
+
+        private Application() {}
+    }
+
+    private static WeakReference<ClassLoader> deployApplication() throws Exception {
+        String name = Application.class.getName();
+        byte[] code;
+        try (InputStream file = Application.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
+            code = file.readAllBytes();
+        }
+        var loader = new ClassLoader(ThreadShortage.class.getClassLoader()) {
+            final Class<?> application = defineClass(name, code, 0, code.length);
+        };
+        loader.application.getMethod("deploy").invoke(null);
+        return new WeakReference<>(loader);
     }
 
     private static CompletableFuture<String> threadOf(Executor executor) {

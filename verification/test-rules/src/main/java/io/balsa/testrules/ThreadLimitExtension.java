@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /** Runs a test that has {@link AtThreadLimit} in another JVM. */
 final class ThreadLimitExtension implements InvocationInterceptor, ParameterResolver {
-    /** The limit does not bind root, so the JVM runs as nobody, who may still read the build's files. */
-    private static final List<String> AS_NOBODY = List.of(
+    /** The limit does not bind root, so the JVM runs as another user, with access to the build's files. */
+    private static final List<String> UNPRIVILEGED = List.of(
             "setpriv",
             "--reuid=65534",
             "--regid=65534",
@@ -46,7 +46,8 @@ final class ThreadLimitExtension implements InvocationInterceptor, ParameterReso
             Invocation<Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
             throws IOException, InterruptedException {
         invocation.skip();
-        List<String> command = new ArrayList<>(System.getProperty("user.name").equals("root") ? AS_NOBODY : List.of());
+        List<String> command =
+                new ArrayList<>(System.getProperty("user.name").equals("root") ? UNPRIVILEGED : List.of());
         requireLimits(command);
         Path directory = Files.createTempDirectory("balsa-thread-limit");
         try {

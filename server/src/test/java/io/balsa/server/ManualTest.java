@@ -50,9 +50,8 @@ class ManualTest {
     void noGuideNamesARelease() throws IOException {
         List<String> releases = find("`([0-9a-f]{7,8})`", page("internals/formats.md"));
         assertThat(releases).isNotEmpty();
-        // The upgrade notes are ordered by release, and a measurement names the commit that it ran on.
-        assertThat(DocumentsTest.documents()
-                        .filter(page -> page.matches("docs/(?!upgrading|performance|benchmarks)[^/]+")))
+        // A measurement names the commit that it ran on.
+        assertThat(DocumentsTest.documents().filter(page -> page.matches("docs/(?!performance|benchmarks)[^/]+")))
                 .isNotEmpty()
                 .noneMatch(page -> releases.stream().anyMatch(String.join("\n", Repository.lines(page))::contains));
     }

@@ -20,7 +20,8 @@ final class Operator {
                     "troubleshooting.md",
                     "backup.md",
                     "security.md",
-                    "upgrading.md")
+                    "upgrading.md",
+                    "internals/previews.md")
             .flatMap(name -> new Guide(name).sections().entrySet().stream())
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 

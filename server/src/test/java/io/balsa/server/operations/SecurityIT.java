@@ -22,7 +22,7 @@ class SecurityIT extends GuidedCluster {
         "security.md: Passwords, tokens and client certificates",
         "security.md: Node identity and lost admin passwords",
         "security.md: Encryption at rest",
-        "upgrading.md: Password files with a byte-order mark"
+        "internals/previews.md: Password files with a byte-order mark"
     })
     void aClusterIsSecured() throws Exception {
         Host.requireCommand("openssl");

@@ -14,19 +14,32 @@ import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.util.FileUtils;
 
 /**
- * TCP relays on loopback that delay each direction by half a round trip, and do not limit the bandwidth. A server advertises the
- * relay's address, and listens on {@link #listenHost}. Without a delay there are no relays.
+ * TCP relays on loopback that delay each direction by half a round trip, and may limit its bandwidth. A server
+ * advertises the relay's address, and listens on {@link #listenHost}. Without a delay or a limit there are no relays.
  */
 public final class DelayedLinks implements AutoCloseable {
+    /** A narrow link must push back on its sender, and not take megabytes into the buffer of its socket. */
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 17;
+
+    /** A relay that got no CPU time may catch up by this much, and so an idle one lets a short burst through. */
+    private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final Queue<Closeable> listeners = new ConcurrentLinkedQueue<>();
     private final long delayNanos;
+    private final double nanosPerByte;
 
     public DelayedLinks(int roundTripMillis) {
+        this(roundTripMillis, 0);
+    }
+
+    /** @param megabits per second, for each direction of each connection; 0 for no limit */
+    public DelayedLinks(int roundTripMillis, int megabits) {
+        nanosPerByte = megabits > 0 ? 8e3 / megabits : 0;
         delayNanos = TimeUnit.MILLISECONDS.toNanos(roundTripMillis) / 2;
     }
 
     public boolean hasDelay() {
-        return delayNanos > 0;
+        return delayNanos > 0 || nanosPerByte > 0;
     }
 
     /** Balsa listens on the port that it advertises, so behind a relay it needs another loopback address. */
@@ -64,12 +77,22 @@ public final class DelayedLinks implements AutoCloseable {
     private void forward(Socket from, Socket to) {
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         byte[] buffer = new byte[1 << 16];
+        long sentNanos = System.nanoTime();
         try {
             to.setTcpNoDelay(true);
+            if (nanosPerByte > 0) {
+                from.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+            }
             int length;
             while ((length = from.getInputStream().read(buffer)) >= 0) {
+                sentNanos = Math.max(sentNanos, System.nanoTime() - BURST_NANOS) + (long) (length * nanosPerByte);
+                Pace.await(sentNanos);
                 byte[] chunk = Arrays.copyOf(buffer, length);
-                var unused = writer.schedule(() -> write(chunk, to), delayNanos, TimeUnit.NANOSECONDS);
+                if (delayNanos == 0) {
+                    write(chunk, to);
+                } else {
+                    var unused = writer.schedule(() -> write(chunk, to), delayNanos, TimeUnit.NANOSECONDS);
+                }
             }
         } catch (IOException e) {
             FileUtils.safelyClose(from);

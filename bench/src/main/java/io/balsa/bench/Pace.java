@@ -22,11 +22,16 @@ final class Pace {
     long awaitNext() {
         operations++;
         long due = beganNanos + Math.round(operations * intervalNanos);
+        await(due);
+        return due;
+    }
+
+    /** Waits until a time of {@link System#nanoTime()}. */
+    static void await(long due) {
         long left = due - System.nanoTime();
         while (left > 0) {
-            LockSupport.parkNanos(this, left);
+            LockSupport.parkNanos(left);
             left = due - System.nanoTime();
         }
-        return due;
     }
 }

@@ -43,7 +43,7 @@ public record BalsaProduct(String name, String configuration, Predicate<Setting>
     private static BalsaProduct core(String name, String with, LogStorageKind log) {
         return new BalsaProduct(
                 name,
-                "The internal RaftNode, on one thread per node, with " + with + ".",
+                "A RaftNode without RaftGroup, on one thread per node, with " + with + ".",
                 setting -> true,
                 setting -> BalsaGroup.start(setting, log));
     }

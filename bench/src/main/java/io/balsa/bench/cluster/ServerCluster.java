@@ -1,5 +1,6 @@
 package io.balsa.bench.cluster;
 
+import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.ServerProfilers;
 import io.balsa.bench.lock.ServerProcesses;
 import io.balsa.bench.replication.MemberRole;
@@ -53,13 +54,15 @@ public final class ServerCluster implements AutoCloseable {
 
     private final Path directory;
     private final boolean secured;
+    private final DelayedLinks links;
     private final String password = UUID.randomUUID().toString();
     private final ServerProcesses servers = new ServerProcesses();
     private final List<Member> members = new ArrayList<>();
 
     private record Member(String id, int peerPort, int clientPort) {}
 
-    private ServerCluster(Path directory, boolean secured) {
+    private ServerCluster(Path directory, boolean secured, DelayedLinks links) {
+        this.links = links;
         this.directory = directory;
         this.secured = secured;
     }
@@ -71,13 +74,17 @@ public final class ServerCluster implements AutoCloseable {
      * @throws IllegalStateException if there is no jar
      */
     public static ServerCluster start(Path directory) throws IOException {
-        return start(directory, false);
+        return start(directory, false, new DelayedLinks(0));
     }
 
-    /** If it is secured, it has mTLS, and its sessions belong to a user who may only write the prefix {@code key-}. */
-    public static ServerCluster start(Path directory, boolean secured) throws IOException {
+    /**
+     * If it is secured, it has mTLS, and its sessions belong to a user who may only write the prefix {@code key-}.
+     *
+     * @param links between the servers; clients connect directly
+     */
+    public static ServerCluster start(Path directory, boolean secured, DelayedLinks links) throws IOException {
         Path jar = jar();
-        ServerCluster cluster = new ServerCluster(directory, secured);
+        ServerCluster cluster = new ServerCluster(directory, secured, links);
         try {
             // The launcher makes its class archives first, which a busy machine may take minutes for. No timeout must
             // run meanwhile.
@@ -157,6 +164,7 @@ public final class ServerCluster implements AutoCloseable {
     private void start(Member member, Path jar) throws IOException {
         Path configuration = directory.resolve(member.id() + ".yaml");
         Files.writeString(configuration, configurationOf(member));
+        links.relay(member.peerPort(), member.peerPort());
         List<String> command = commandOf(jar, "serve", "--config", configuration.toString());
         servers.start(command, directory.resolve(member.id() + ".log"));
     }
@@ -191,6 +199,10 @@ public final class ServerCluster implements AutoCloseable {
         yaml.append("node:\n  id: ").append(self.id()).append('\n');
         yaml.append("  data_directory: '").append(directory.resolve(self.id())).append("'\n");
         yaml.append("  client_port: ").append(self.clientPort()).append('\n');
+        if (links.hasDelay()) {
+            yaml.append("  bind_address: ").append(links.listenHost()).append('\n');
+            yaml.append("  client_address: ").append(links.listenHost()).append('\n');
+        }
         if (secured) {
             yaml.append("tls:\n  certificate: '").append(pem(self.id())).append("'\n");
             yaml.append("  key: '").append(pem(self.id() + "-key")).append("'\n");
@@ -207,7 +219,9 @@ public final class ServerCluster implements AutoCloseable {
 
     /** Where clients connect to: {@code host:port,…}. */
     public String addresses() {
-        return members.stream().map(member -> HOST + ":" + member.clientPort()).collect(Collectors.joining(","));
+        return members.stream()
+                .map(member -> links.listenHost() + ":" + member.clientPort())
+                .collect(Collectors.joining(","));
     }
 
     /**
@@ -240,7 +254,7 @@ public final class ServerCluster implements AutoCloseable {
 
     /** Asks one of the {@link #processes}, without TLS. */
     public MemberRole roleOf(int server) {
-        String address = HOST + ":" + members.get(server).clientPort();
+        String address = links.listenHost() + ":" + members.get(server).clientPort();
         try (RaftClient client = client(address)) {
             return client.status(address, Duration.ofSeconds(1))
                     .thenApply(status -> MemberRole.of(status.leader().isPresent(), status.role() == Role.LEADER))

@@ -58,8 +58,8 @@ public final class BenchCommand implements Callable<Integer> {
         @Option(
                 names = "--preset",
                 paramLabel = "NAME",
-                description =
-                        "comparison (the default), one-caller, reads, round-trips, peers, latency, groups, failover or components.")
+                description = "comparison (the default), one-caller, reads, round-trips, peers, neighbors, groups,"
+                        + " failover or components.")
         private String preset;
 
         @Option(names = "--quick", description = "Raft beside the strongest peers, in short trials.")
@@ -108,6 +108,8 @@ public final class BenchCommand implements Callable<Integer> {
             own.defaults(1, WARM_UP_SECONDS, 15);
         } else if (preset.equals("comparison")) {
             own.defaults(1, RunOptions.LONG_WARM_UP_SECONDS, 5);
+        } else if (preset.equals("neighbors")) {
+            own.defaults(1, 4, 9);
         } else {
             own.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
         }

@@ -212,7 +212,8 @@ final class Harness {
                 double warmUp = trial.isLoad() ? expectedWarmUp(trial) / (isShort ? 3 : 1) : 6;
                 // A series of failovers warms up about five JVMs.
                 double restarts = trial.isFailover() ? 5 * options.warmUpOf(trial) : 0;
-                seconds += trial.isMissing() ? 0 : 5.5 + measured + warmUp + restarts;
+                double smallPuts = trial.parameters().containsKey("neighbors") ? options.warmUpOf(trial) : 0;
+                seconds += trial.isMissing() ? 0 : 5.5 + measured + warmUp + restarts + smallPuts;
             }
         }
         return (long) Math.ceil(seconds / 60);

@@ -9,6 +9,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -39,22 +44,25 @@ final class EtcdWriter implements ValueWriter {
     private static final MethodDescriptor<byte[], byte[]> RANGE = method("etcdserverpb.KV/Range");
     private static final MethodDescriptor<byte[], byte[]> DELETE = method("etcdserverpb.KV/DeleteRange");
     private static final MethodDescriptor<byte[], byte[]> GRANT = method("etcdserverpb.Lease/LeaseGrant");
-    private static final MethodDescriptor<byte[], byte[]> STATUS = method("etcdserverpb.Maintenance/Status");
+    /** A stream, which on the wire may have a single request like any other call. */
+    private static final MethodDescriptor<byte[], byte[]> KEEP_ALIVE = method("etcdserverpb.Lease/LeaseKeepAlive");
 
-    private static final int LEASE_SECONDS = 600;
+    private static final MethodDescriptor<byte[], byte[]> STATUS = method("etcdserverpb.Maintenance/Status");
 
     private final ManagedChannel leader;
     /** Ends the locks of this client if it ends without a release. */
     private final long lease;
 
-    private EtcdWriter(ManagedChannel leader) {
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
+
+    private EtcdWriter(ManagedChannel leader, Duration ttl) {
         this.leader = leader;
         this.lease = parse(ClientCalls.blockingUnaryCall(
                         leader,
                         GRANT,
                         CallOptions.DEFAULT,
                         UnknownFieldSet.newBuilder()
-                                .addField(1, number(LEASE_SECONDS))
+                                .addField(1, number(ttl.toSeconds()))
                                 .build()
                                 .toByteArray()))
                 .getField(2)
@@ -70,14 +78,14 @@ final class EtcdWriter implements ValueWriter {
     }
 
     /** @param addresses of all members: {@code host:port,host:port} */
-    static EtcdWriter connect(String addresses) {
+    static EtcdWriter connect(String addresses, Duration ttl) {
         for (String address : addresses.split(",", -1)) {
             ManagedChannel member = NettyChannelBuilder.forTarget("dns:///" + address)
                     .usePlaintext()
                     .directExecutor()
                     .build();
             if (isLeader(ClientCalls.blockingUnaryCall(member, STATUS, CallOptions.DEFAULT, new byte[0]))) {
-                return new EtcdWriter(member);
+                return new EtcdWriter(member, ttl);
             }
             member.shutdownNow();
         }
@@ -153,6 +161,19 @@ final class EtcdWriter implements ValueWriter {
                 completion);
     }
 
+    /** A lock lasts as long as its lease, which this renews three times per TTL as etcd's own client does. */
+    @Override
+    public Callable<Boolean> hold(String name, Duration ttl) {
+        UnknownFieldSet renewal =
+                UnknownFieldSet.newBuilder().addField(1, number(lease)).build();
+        var unused = renewals.scheduleAtFixedRate(
+                () -> send(KEEP_ALIVE, renewal, failure -> {}), 0, ttl.toMillis() / 3, TimeUnit.MILLISECONDS);
+        // The response for an expired lease has no TTL.
+        return () -> parse(
+                        ClientCalls.blockingUnaryCall(leader, KEEP_ALIVE, CallOptions.DEFAULT, renewal.toByteArray()))
+                .hasField(3);
+    }
+
     private static UnknownFieldSet putOf(String key, byte[] value) {
         return message(1, ByteString.copyFromUtf8(key))
                 .mergeField(2, field(ByteString.copyFrom(value)))
@@ -206,6 +227,7 @@ final class EtcdWriter implements ValueWriter {
 
     @Override
     public void close() {
+        renewals.shutdownNow();
         leader.shutdownNow();
     }
 }

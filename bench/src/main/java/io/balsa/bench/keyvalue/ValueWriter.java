@@ -3,6 +3,8 @@ package io.balsa.bench.keyvalue;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
+import io.balsa.lock.LockOptions;
+import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Session;
@@ -17,6 +19,7 @@ import io.lettuce.core.codec.StringCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** A client that writes and reads values under keys, over one connection. */
@@ -37,6 +40,11 @@ public interface ValueWriter extends AutoCloseable {
     /** Starts to acquire a lock that is free, and releases it at once. Does not wait. */
     void lock(String name, ReplicationGroup.Completion completion);
 
+    /** Acquires a free lock, and renews it until this client is closed. The result says whether it is still held. */
+    default Callable<Boolean> hold(String name, Duration ttl) throws Exception {
+        throw new UnsupportedOperationException("its held locks are not measured");
+    }
+
     @Override
     void close();
 
@@ -53,12 +61,17 @@ public interface ValueWriter extends AutoCloseable {
      * @throws IllegalArgumentException if this backend is not measured
      */
     static ValueWriter connect(Backend backend, LockService servers) throws IOException {
+        return connect(backend, servers, Duration.ofMinutes(10));
+    }
+
+    /** The same with a TTL for ZooKeeper's session and etcd's lease, to which their locks belong. */
+    static ValueWriter connect(Backend backend, LockService servers, Duration ttl) throws IOException {
         return switch (backend) {
             case NATIVE, EMBEDDED, EMBEDDED_FOLLOWER, SECURED -> new Balsa(servers.session());
             case REDIS, THREE_REDIS -> Redis.connect(servers.address());
-            case ETCD -> EtcdWriter.connect(servers.address());
-            default ->
-                throw new IllegalArgumentException("values are written at NATIVE, REDIS and ETCD, not at " + backend);
+            case ETCD -> EtcdWriter.connect(servers.address(), ttl);
+            case ZOOKEEPER -> ZooKeeperWriter.connect(servers.address(), ttl);
+            default -> throw new IllegalArgumentException("values are not written at " + backend);
         };
     }
 
@@ -99,6 +112,11 @@ public interface ValueWriter extends AutoCloseable {
                             session.locks().releaseAsync(grant.orElseThrow().id()))
                     .whenComplete((released, failure) -> completion.done(
                             failure != null || released ? failure : new IllegalStateException(name + " was lost")));
+        }
+
+        @Override
+        public Callable<Boolean> hold(String name, Duration ttl) {
+            return NativeLock.on(session, LockOptions.renewing()).acquire(name, ttl)::isValid;
         }
 
         @Override

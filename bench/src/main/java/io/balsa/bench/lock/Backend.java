@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.balsa.BalsaProduct;
 import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.raft.core.Role;
@@ -17,7 +18,7 @@ public enum Backend {
     REDIS(RedisLockService.PROGRAM, "One server with appendfsync always, through Lettuce."),
     THREE_REDIS(
             RedisLockService.PROGRAM, "A server with appendfsync always, and two replicas that it does not wait for."),
-    ZOOKEEPER("", "Three servers with forceSync; Curator connects to the leader, or for a failover to any server."),
+    ZOOKEEPER("", "Three servers with forceSync; clients connect to the leader, or for a failover to any server."),
     CONSUL(
             ConsulLockService.PROGRAM,
             "Three servers with raft_multiplier=1; clients use the leader's agent, or for a failover a follower's."),
@@ -41,16 +42,24 @@ public enum Backend {
      * @throws IllegalStateException if a program is not installed, or they do not serve
      */
     public LockService serve(Path directory) throws IOException, InterruptedException {
+        return serve(directory, new DelayedLinks(0));
+    }
+
+    /** The same with links between the servers, which only {@link #NATIVE}, ZooKeeper and etcd support. */
+    public LockService serve(Path directory, DelayedLinks links) throws IOException, InterruptedException {
+        if (links.hasDelay() && this != NATIVE && this != ZOOKEEPER && this != ETCD) {
+            throw new IllegalArgumentException("slow links need NATIVE, ZOOKEEPER or ETCD, not " + this);
+        }
         return switch (this) {
-            case NATIVE, SECURED -> NativeLockService.of(ServerCluster.start(directory, this == SECURED));
+            case NATIVE, SECURED -> NativeLockService.of(ServerCluster.start(directory, this == SECURED, links));
             case EMBEDDED -> NativeLockService.embedded(directory, Role.LEADER);
             case EMBEDDED_FOLLOWER -> NativeLockService.embedded(directory, Role.FOLLOWER);
             case REDIS -> RedisLockService.start(directory, 0);
             case THREE_REDIS -> RedisLockService.start(directory, 2);
-            case ZOOKEEPER -> ZooKeeperLockService.start(directory);
+            case ZOOKEEPER -> ZooKeeperLockService.start(directory, links);
             case CONSUL -> ConsulLockService.start(directory, 1);
             case DEFAULT_CONSUL -> ConsulLockService.start(directory, 5);
-            case ETCD -> EtcdService.start(directory);
+            case ETCD -> EtcdService.start(directory, links);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.DelayedLinks;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.raft.assembly.LocalPorts;
@@ -22,26 +23,28 @@ final class EtcdService implements LockService {
         this.clientPorts = clientPorts;
     }
 
-    static EtcdService start(Path directory) throws IOException, InterruptedException {
+    static EtcdService start(Path directory, DelayedLinks links) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
         List<Integer> ports = LocalPorts.free(2 * MEMBERS);
         EtcdService service = new EtcdService(ports.subList(0, MEMBERS));
-        service.start(program, ports.subList(MEMBERS, 2 * MEMBERS), directory);
+        service.start(program, ports.subList(MEMBERS, 2 * MEMBERS), directory, links);
         return service;
     }
 
-    private void start(Path program, List<Integer> peerPorts, Path directory) throws IOException, InterruptedException {
+    private void start(Path program, List<Integer> peerPorts, Path directory, DelayedLinks links)
+            throws IOException, InterruptedException {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
             members.add("n" + i + "=" + url(peerPorts.get(i)));
         }
         for (int i = 0; i < MEMBERS; i++) {
+            links.relay(peerPorts.get(i), peerPorts.get(i));
             processes.start(
                     List.of(
                             program.toString(),
                             "--name=n" + i,
                             "--data-dir=" + directory.resolve("n" + i),
-                            "--listen-peer-urls=" + url(peerPorts.get(i)),
+                            "--listen-peer-urls=http://" + links.listenHost() + ":" + peerPorts.get(i),
                             "--initial-advertise-peer-urls=" + url(peerPorts.get(i)),
                             "--listen-client-urls=" + url(clientPorts.get(i)),
                             "--advertise-client-urls=" + url(clientPorts.get(i)),

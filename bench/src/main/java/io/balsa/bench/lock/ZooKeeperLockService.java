@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.cluster.ServerProcess;
 import io.balsa.bench.replication.MemberRole;
 import io.balsa.lock.DistributedLock;
@@ -31,15 +32,17 @@ final class ZooKeeperLockService implements LockService {
 
     private final ServerProcesses processes = new ServerProcesses();
     private final List<Integer> ports;
+    private final DelayedLinks links;
     private int leaderPort;
 
     /** @param ports of each server three: for clients, for its peers, for elections */
-    private ZooKeeperLockService(List<Integer> ports) {
+    private ZooKeeperLockService(List<Integer> ports, DelayedLinks links) {
         this.ports = ports;
+        this.links = links;
     }
 
-    static ZooKeeperLockService start(Path directory) throws IOException, InterruptedException {
-        ZooKeeperLockService service = new ZooKeeperLockService(LocalPorts.free(3 * SERVERS));
+    static ZooKeeperLockService start(Path directory, DelayedLinks links) throws IOException, InterruptedException {
+        ZooKeeperLockService service = new ZooKeeperLockService(LocalPorts.free(3 * SERVERS), links);
         Path logging = Files.writeString(directory.resolve("logback.xml"), LOGGING);
         for (int i = 0; i < SERVERS; i++) {
             service.start(i, directory.resolve("server" + (i + 1)), logging);
@@ -55,6 +58,9 @@ final class ZooKeeperLockService implements LockService {
         try (OutputStream out = Files.newOutputStream(configuration)) {
             configurationOf(index, data).store(out, null);
         }
+        for (int port : ports.subList(3 * index + 1, 3 * index + 3)) {
+            links.relay(port, port);
+        }
         processes.start(
                 ServerProcess.java(
                         "-Dzookeeper.forceSync=yes",
@@ -69,13 +75,16 @@ final class ZooKeeperLockService implements LockService {
     private Properties configurationOf(int index, Path data) {
         Properties properties = new Properties();
         properties.setProperty("tickTime", "2000");
+        // The default of two ticks would lengthen the session of NeighborsBenchmark's lock.
+        properties.setProperty("minSessionTimeout", "3000");
         properties.setProperty("initLimit", "10");
         properties.setProperty("syncLimit", "5");
         properties.setProperty("dataDir", data.toString());
         properties.setProperty("clientPortAddress", HOST);
         properties.setProperty("clientPort", String.valueOf(ports.get(3 * index)));
         for (int i = 0; i < SERVERS; i++) {
-            properties.setProperty("server." + (i + 1), HOST + ":" + ports.get(3 * i + 1) + ":" + ports.get(3 * i + 2));
+            String host = i == index ? links.listenHost() : HOST;
+            properties.setProperty("server." + (i + 1), host + ":" + ports.get(3 * i + 1) + ":" + ports.get(3 * i + 2));
         }
         return properties;
     }

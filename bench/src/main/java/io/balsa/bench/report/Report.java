@@ -28,13 +28,15 @@ public record Report(String section, Figures figures, Map<String, String> facts)
     private static final String SUMMARY = "summary";
     private static final String ANY_RESULTS = "results";
     private static final String COMPARISON = "comparison";
+    private static final String NEIGHBORS = "neighbors";
 
     /** For a terminal, with the main table last. */
     public String text(boolean withProcesses) {
         return factList()
                 + Tables.processes(figures, (row, column) -> withProcesses).markdown(true)
                 + Tables.findings(figures).markdown(true)
-                + Tables.results(figures).markdown(true) + Tables.LEGEND + "\n";
+                + Tables.results(figures).markdown(true) + Tables.LEGEND + "\n"
+                + (section.startsWith(NEIGHBORS) ? "\n" + NeighborTables.detailed(figures, true) : "");
     }
 
     private String factList() {
@@ -114,7 +116,9 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         Map<String, String> shownFacts = new LinkedHashMap<>(facts);
         shownFacts.computeIfPresent("Run", (name, run) -> run.replaceAll(" --before[ =]('[^']*'|[^ `]+)", ""));
         Report shown = new Report(section, figures.where((column, cell) -> !column.equals("before")), shownFacts);
-        for (Path each : List.of(page, detailsOf(page))) {
+        // The neighbors' summary has all their figures, so the page of tables needs no second copy.
+        boolean isComplete = section.startsWith(NEIGHBORS) && sectionIn(page).isPresent();
+        for (Path each : isComplete ? List.of(page) : List.of(page, detailsOf(page))) {
             if (sectionIn(each).isPresent()) {
                 shown.publish(each, sectionIn(each).orElseThrow());
             }
@@ -126,9 +130,13 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         String machine = facts.getOrDefault("Machine", "") + "\n\n";
         String findings = Tables.findings(figures).markdown(false) + factList();
         String content;
-        if (name.equals(SUMMARY) && detailsOf(page).equals(page)) {
-            String command = run.substring(0, run.indexOf('`', 1) + 1);
-            content = SummaryTables.plain(figures) + command + " on " + machine;
+        String origin = run.substring(0, run.indexOf('`', 1) + 1) + " on " + machine;
+        if (name.startsWith(NEIGHBORS) && !page.endsWith("benchmarks.md")) {
+            content = page.endsWith("README.md")
+                    ? NeighborTables.plain(figures) + origin
+                    : NeighborTables.detailed(figures, false) + run + " " + machine;
+        } else if (name.equals(SUMMARY) && detailsOf(page).equals(page)) {
+            content = SummaryTables.plain(figures) + origin;
         } else if (name.equals(SUMMARY)) {
             content = SummaryTables.detailed(figures) + run + " " + machine + chart(page, name);
         } else if (name.equals(COMPARISON) && page.endsWith("benchmarks.md")) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Summarizes the comparison in two Markdown tables with a column per product: one for the backends, and one for the Raft libraries. */
+/** Summarizes the comparison in Markdown tables with a column per product, for the backends and the Raft libraries. */
 final class SummaryTables {
     /** Ratios differ by almost this factor between runs, which the interval of one round does not show. */
     private static final double MIN_LEAD = 1.2;
@@ -52,17 +52,21 @@ final class SummaryTables {
 
     private static String tables(Figures figures, boolean isDetailed) {
         return SUBJECTS.stream()
-                .map(subject -> table(figures, subject, isDetailed).markdown(false))
+                .map(subject -> table(figures, subject, isDetailed, false).markdown(false)
+                        + table(figures, subject, isDetailed, true).markdown(false))
                 .collect(Collectors.joining());
     }
 
-    private static Table table(Figures figures, Subject subject, boolean isDetailed) {
-        List<String> headings = new ArrayList<>(List.of(subject.title() + ", per second"));
+    /** Rates and durations get separate tables, so that each heading holds for all its rows. */
+    private static Table table(Figures figures, Subject subject, boolean isDetailed, boolean ofDurations) {
+        List<String> headings =
+                new ArrayList<>(List.of(subject.title() + (ofDurations ? ", latency" : ", per second")));
         subject.columns().forEach(column -> headings.add(Tables.title(column)));
         headings.add("Balsa vs. the best other");
         List<List<String>> lines = new ArrayList<>(List.of(headings));
         figures.rows.forEach((row, cells) -> {
-            if (cells.keySet().stream().anyMatch(column -> subject.shows(row, column))) {
+            if (cells.keySet().stream().anyMatch(column -> subject.shows(row, column))
+                    && cells.values().stream().anyMatch(SummaryTables::isDuration) == ofDurations) {
                 List<String> line = new ArrayList<>(List.of(row));
                 for (String column : subject.columns()) {
                     line.add(isDetailed ? detailedScore(row, cells, column) : plainScore(cells.get(column)));

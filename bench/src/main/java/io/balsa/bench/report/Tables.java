@@ -198,7 +198,7 @@ public final class Tables {
                 + (cell.rounds(Figures.MISSING).isEmpty() ? "" : " run scripts/install-test-servers");
     }
 
-    private static String millis(Estimate micros) {
+    static String millis(Estimate micros) {
         return Estimate.number(micros.value() / 1000);
     }
 }

@@ -43,6 +43,7 @@ class BenchCommandIT {
                     """
                     --only=^free.lock                                        ; but not the loss of that server|install-test-servers
                     --preset=one-caller                                      ; (?s)idle, % of a core.*floor.*its watcher
+                    --preset=neighbors --only=writers                        ; (?s)ZooKeeper +. lock lost.*quiet put
                     --only=^registration                                     ; Consul, no adapter
                     --only=embedded.node:.balsa|core.commit                  ; Chronicle Queue log
                     as-users --only=(each|leader|users):.balsa,.(64|256)     ; put, TLS and users, 256 in flight

@@ -2,6 +2,7 @@ package io.balsa.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.bench.NeighborsBenchmark;
 import io.balsa.bench.ProcessCosts;
 import io.balsa.bench.WarmUp;
 import java.io.IOException;
@@ -175,6 +176,48 @@ class ReportTest {
         assertThat(SummaryTables.plain(figures))
                 .containsOnlyOnce("Raft read")
                 .contains("| Raft read | " + expected + " |");
+    }
+
+    @Test
+    void aLatencyDoesNotStandAmongRates() {
+        figures.cell("Raft commit", "balsa").put(Figures.SCORE, 1, 900, "ops/s");
+        figures.cell("Raft read", "balsa").put(Figures.SCORE, 1, 40, "ms/op");
+
+        assertThat(SummaryTables.plain(figures))
+                .containsSubsequence("library, per second", "Raft commit", "library, latency", "Raft read")
+                .containsOnlyOnce("Raft commit")
+                .containsOnlyOnce("Raft read");
+    }
+
+    @Test
+    void theManualGetsAllNeighborsAndReadmeTheLast() throws IOException {
+        Figures beside = new Figures();
+        Figures.Cell alone = beside.cell("put, 125 per second, alone", "balsa");
+        alone.put("p50", 1, 2000, "us");
+        alone.put("p99", 1, 9000, "us");
+        alone.put(NeighborsBenchmark.LOST, 1, 0, "");
+        for (String column : List.of("before", "balsa", "etcd")) {
+            Figures.Cell cell = beside.cell("put, 125 per second, beside writers", column);
+            for (int round = 1; round <= 2; round++) {
+                cell.put("p50", round, 60_000, "us");
+                cell.put(NeighborsBenchmark.RATE, round, 58, "puts/s");
+                cell.put(NeighborsBenchmark.LOST, round, column.equals("etcd") ? round - 1 : 0, "");
+            }
+        }
+        Path readme =
+                Files.writeString(directory.resolve("README.md"), "<!-- neighbors: begin --><!-- neighbors: end -->");
+        Path manual = Files.copy(Path.of("../docs/performance.md"), directory.resolve("performance.md"));
+        Path details = Files.writeString(directory.resolve("benchmarks.md"), "# Tables");
+        Report neighbors = new Report("neighbors", beside, Map.of());
+
+        neighbors.publish(readme);
+        neighbors.publish(manual);
+
+        String row = "| beside writers | 60 | 60, **lock lost** in 1 of 2 rounds |";
+        assertThat(readme).content().contains(row).doesNotContain("alone");
+        assertThat(manual).content().contains("| alone | 2 / 9 |   |", row, "| beside writers | 58 | 58 |");
+        assertThat(details).hasContent("# Tables");
+        assertThat(neighbors.text(false)).containsPattern("p99 in ms \\| +Balsa \\| +before \\|");
     }
 
     @Test

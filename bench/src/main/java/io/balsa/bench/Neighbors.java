@@ -1,0 +1,91 @@
+package io.balsa.bench;
+
+import io.balsa.bench.keyvalue.ValueWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Clients that write in the background, each on a thread of its own. One thread adds, starts and closes them. */
+final class Neighbors implements AutoCloseable {
+    private final List<Thread> threads = new ArrayList<>();
+    private final int inFlight;
+    private final byte[] value;
+    private final int perSecond;
+
+    private volatile boolean isClosed;
+
+    // The monitor guards these four fields.
+    private long puts;
+    private int failures;
+    private long beganNanos;
+    private long lastPutNanos;
+
+    /** @param perSecond the puts of each client; 0 for as many as it can */
+    Neighbors(int inFlight, int valueBytes, int perSecond) {
+        this.inFlight = inFlight;
+        this.value = new byte[valueBytes];
+        this.perSecond = perSecond;
+        ThreadLocalRandom.current().nextBytes(value);
+    }
+
+    void add(ValueWriter client) {
+        String prefix = "key-" + threads.size() + "-";
+        Thread thread = new Thread(() -> write(client, prefix), "neighbor");
+        thread.setDaemon(true);
+        threads.add(thread);
+    }
+
+    synchronized void start() {
+        lastPutNanos = System.nanoTime();
+        threads.forEach(Thread::start);
+    }
+
+    private void write(ValueWriter client, String prefix) {
+        Semaphore window = new Semaphore(inFlight);
+        Pace pace = perSecond > 0 ? new Pace(perSecond) : null;
+        for (long i = 0; ; i++) {
+            if (pace != null) {
+                pace.awaitNext();
+            }
+            window.acquireUninterruptibly();
+            if (isClosed) {
+                return;
+            }
+            client.put(prefix + i % inFlight, value, failure -> {
+                count(failure);
+                window.release();
+            });
+        }
+    }
+
+    private synchronized void count(Throwable failure) {
+        if (failure == null) {
+            puts++;
+            lastPutNanos = System.nanoTime();
+        } else {
+            failures++;
+        }
+    }
+
+    /** Responses come in batches that may be seconds apart, so the measured time begins and ends with a response. */
+    synchronized void beginMeasurement() {
+        puts = 0;
+        failures = 0;
+        beganNanos = lastPutNanos;
+    }
+
+    synchronized double putsPerSecond() {
+        return puts == 0 ? 0 : puts * 1e9 / (lastPutNanos - beganNanos);
+    }
+
+    synchronized int failures() {
+        return failures;
+    }
+
+    /** Sends no further put. A thread whose window is full exits at its next response or failure. */
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -4,10 +4,10 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
 /** Measures work by the bytes that it allocates, which do not depend on the load of the machine. */
-final class Allocations {
+public final class Allocations {
     private Allocations() {}
 
-    static long of(Runnable work) {
+    public static long of(Runnable work) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         work.run();

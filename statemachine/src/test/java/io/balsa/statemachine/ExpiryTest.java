@@ -7,6 +7,8 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.RenewLock;
 import io.balsa.statemachine.state.keys.KeyValueStore;
+import io.balsa.statemachine.state.locks.LockInternals;
+import io.balsa.statemachine.state.services.ServiceInternals;
 import io.balsa.statemachine.state.sessions.LiveSession;
 import io.balsa.statemachine.state.sessions.Results;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
@@ -35,7 +37,7 @@ class ExpiryTest {
     }
 
     private int heldLocks() {
-        return replica.machine().state().locks().holderCount();
+        return LockInternals.holderCount(replica.machine().state().locks());
     }
 
     @Test
@@ -58,7 +60,7 @@ class ExpiryTest {
         assertThat(heldLocks()).isEqualTo(5);
         replica.passes(Expiry.STEP_MILLIS);
         assertThat(replica.holdersOf("lock24")).containsExactly(waiter.id());
-        assertThat(replica.machine().state().sessions().size()).isEqualTo(1);
+        assertThat(replica.machine().state().sessions().all()).hasSize(1);
     }
 
     @Test
@@ -74,7 +76,7 @@ class ExpiryTest {
 
         session.closes();
         assertThat(state.keyValues().find("key")).isNull();
-        assertThat(state.services().size()).isEqualTo(3);
+        assertThat(ServiceInternals.size(state.services())).isEqualTo(3);
         replica.passes(Expiry.STEP_MILLIS);
         assertThat(state.barriers().size()).isEqualTo(5);
         assertThat(heldLocks()).isEqualTo(1);

@@ -10,6 +10,9 @@ import io.balsa.statemachine.proto.RegisteredService;
 import io.balsa.statemachine.proto.ServiceEvent;
 import io.balsa.statemachine.state.counters.BarrierTable;
 import io.balsa.statemachine.state.counters.Counter;
+import io.balsa.statemachine.state.counters.CounterInternals;
+import io.balsa.statemachine.state.locks.LockInternals;
+import io.balsa.statemachine.state.services.ServiceInternals;
 import io.balsa.statemachine.state.sessions.Arrival;
 import io.balsa.statemachine.state.sessions.Barrier;
 import io.balsa.statemachine.state.sessions.Holding;
@@ -20,6 +23,8 @@ import io.balsa.statemachine.state.sessions.SessionTable;
 import io.balsa.statemachine.state.sessions.Waiter;
 import io.balsa.statemachine.state.tables.CounterKey;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
+import io.balsa.statemachine.state.time.DeadlineInternals;
+import io.balsa.statemachine.state.users.AccessInternals;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -86,14 +91,15 @@ class InvariantsTest {
             whoIsAtABarrierIsAliveAndNobodyWaitsThereInVain();
             countersThatAreZeroHaveNoState();
             theWatchTellsTheState();
-            assertThat(replica.machine().state().history().size()).isLessThanOrEqualTo(MAX_HISTORY_EVENTS);
+            assertThat(ServiceInternals.size(replica.machine().state().history()))
+                    .isLessThanOrEqualTo(MAX_HISTORY_EVENTS);
         }
     }
 
     private void locksBelongToTheLiving() {
         SessionTable sessions = replica.machine().state().sessions();
-        for (NamedLock lock : replica.machine().state().locks().all()) {
-            assertThat(lock.isHeld()).isTrue();
+        for (NamedLock lock : LockInternals.all(replica.machine().state().locks())) {
+            assertThat(lock.holderCount()).isPositive();
             for (Holding holding : lock.holdings()) {
                 assertThat(holding.count()).isPositive();
                 assertThat(sessions.find(holding.session().id())).isSameAs(holding.session());
@@ -109,7 +115,7 @@ class InvariantsTest {
     }
 
     private void holdersGetOnWithEachOther() {
-        for (NamedLock lock : replica.machine().state().locks().all()) {
+        for (NamedLock lock : LockInternals.all(replica.machine().state().locks())) {
             int permits = lock.holdings().stream().mapToInt(Holding::permits).sum();
             assertThat(lock.permits()).isEqualTo(permits).isLessThanOrEqualTo(lock.capacity());
             assertThat(lock.holdings()).hasSize(lock.holderCount());
@@ -127,7 +133,7 @@ class InvariantsTest {
     private void dataAreCounted() {
         long bytes = 0;
         int holders = 0;
-        for (NamedLock lock : replica.machine().state().locks().all()) {
+        for (NamedLock lock : LockInternals.all(replica.machine().state().locks())) {
             holders += lock.holderCount();
             bytes += lock.holdings().stream()
                     .mapToInt(holding -> holding.data().length())
@@ -136,8 +142,8 @@ class InvariantsTest {
                     .mapToInt(waiter -> waiter.claim().data().length())
                     .sum();
         }
-        assertThat(replica.machine().state().locks().holderCount()).isEqualTo(holders);
-        assertThat(replica.machine().state().locks().dataBytes()).isEqualTo(bytes);
+        assertThat(LockInternals.holderCount(replica.machine().state().locks())).isEqualTo(holders);
+        assertThat(LockInternals.dataBytes(replica.machine().state().locks())).isEqualTo(bytes);
     }
 
     /** A client that always asks for a change of the holders it has seen knows the holders at any time. */
@@ -172,7 +178,7 @@ class InvariantsTest {
     }
 
     private void tokensGrow() {
-        for (NamedLock lock : replica.machine().state().locks().all()) {
+        for (NamedLock lock : LockInternals.all(replica.machine().state().locks())) {
             Set<Grant> present = new HashSet<>();
             lock.holdings()
                     .forEach(holding -> present.add(
@@ -190,20 +196,21 @@ class InvariantsTest {
 
     private void everyDeadlineIsAhead() {
         CoordinationState state = replica.machine().state();
-        int parts = state.locks().all().stream()
+        int parts = LockInternals.all(state.locks()).stream()
                 .mapToInt(lock -> lock.holderCount() + lock.waiterCount())
                 .sum();
-        int tokens = Math.toIntExact(state.access().tokens().stream()
+        int tokens = Math.toIntExact(AccessInternals.tokens(state.access()).stream()
                 .filter(token -> token.getExpiresMillis() != 0)
                 .count());
-        assertThat(state.deadlines().size()).isEqualTo(state.sessions().size() + parts + tokens);
+        assertThat(DeadlineInternals.size(state.deadlines()))
+                .isEqualTo(state.sessions().all().size() + parts + tokens);
         assertThat(state.deadlines().earliestMillis()).isGreaterThan(replica.nowMillis());
     }
 
     /** A handle that gives up and asks again in the same entry goes on waiting: an await answers by state, not by events. */
     private void awaitsAreAnsweredWhenDecided() throws InvalidProtocolBufferException {
         Set<Handle> waiting = new HashSet<>();
-        for (NamedLock lock : replica.machine().state().locks().all()) {
+        for (NamedLock lock : LockInternals.all(replica.machine().state().locks())) {
             lock.waiters()
                     .forEach(waiter ->
                             waiting.add(new Handle(lock.name(), waiter.session().id(), waiter.holder())));
@@ -229,7 +236,8 @@ class InvariantsTest {
     }
 
     private void servicesBelongToTheLiving() {
-        for (RegisteredService service : replica.machine().state().services().all()) {
+        for (RegisteredService service :
+                ServiceInternals.all(replica.machine().state().services())) {
             LiveSession session = replica.machine().state().sessions().find(service.getSession());
             assertThat(session).isNotNull();
             assertThat(session.services()).contains(keyOf(service));
@@ -239,7 +247,7 @@ class InvariantsTest {
     private void whoIsAtABarrierIsAliveAndNobodyWaitsThereInVain() {
         BarrierTable barriers = replica.machine().state().barriers();
         int arrivals = 0;
-        for (Barrier barrier : barriers.all()) {
+        for (Barrier barrier : CounterInternals.all(barriers)) {
             assertThat(barrier.isEmpty()).isFalse();
             if (barrier.waitingCount() == 0) {
                 assertThat(barrier.parties()).isZero();
@@ -259,7 +267,7 @@ class InvariantsTest {
                 arrivals++;
             }
         }
-        assertThat(barriers.arrivalCount()).isEqualTo(arrivals);
+        assertThat(CounterInternals.arrivalCount(barriers)).isEqualTo(arrivals);
         assertThat(replica.machine().state().sessions().all().stream()
                         .mapToInt(session -> session.arrivals().size())
                         .sum())
@@ -268,7 +276,7 @@ class InvariantsTest {
 
     private void countersThatAreZeroHaveNoState() {
         for (Map.Entry<CounterKey, Counter> entry :
-                replica.machine().state().counters().all()) {
+                CounterInternals.all(replica.machine().state().counters())) {
             assertThat(entry.getValue().value()).isNotZero();
             assertThat(entry.getValue().changedIndex()).isBetween(1L, replica.lastIndex());
         }

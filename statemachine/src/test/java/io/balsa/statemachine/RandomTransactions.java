@@ -28,19 +28,19 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Random transactions over few names. Most of their conditions hold. */
-final class RandomTransactions {
+public final class RandomTransactions {
     private static final List<String> LOCKS = List.of("red", "green", "blue");
     private static final List<String> SERVICES = List.of("shop", "bank");
 
     private final SplittableRandom random;
     private final TestReplica replica;
 
-    RandomTransactions(SplittableRandom random, TestReplica replica) {
+    public RandomTransactions(SplittableRandom random, TestReplica replica) {
         this.random = random;
         this.replica = replica;
     }
 
-    Transact next(TestSession session) {
+    public Transact next(TestSession session) {
         Transact.Builder transact = Transact.newBuilder();
         for (int i = random.nextInt(3); i > 0; i--) {
             transact.addConditions(condition());

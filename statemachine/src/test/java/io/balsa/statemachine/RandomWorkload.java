@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Random commands of clients, valid or not. Few names and short times make them interfere with each other. */
-final class RandomWorkload {
+public final class RandomWorkload {
     private static final String SEMAPHORE = "seats";
-    static final List<String> LOCKS = List.of("red", "green", "blue", SEMAPHORE);
+    public static final List<String> LOCKS = List.of("red", "green", "blue", SEMAPHORE);
     private static final List<String> SERVICES = List.of("shop", "bank");
     private static final int OLD_COMMANDS = 50;
 
@@ -31,19 +31,19 @@ final class RandomWorkload {
     private final List<TestSession> sessions = new ArrayList<>();
     private final List<Command> oldCommands = new ArrayList<>();
 
-    RandomWorkload(long seed, TestReplica replica) {
+    public RandomWorkload(long seed, TestReplica replica) {
         this.random = new SplittableRandom(seed);
         this.replica = replica;
         this.transactions = new RandomTransactions(random, replica);
     }
 
     /** The sessions that were opened lately; some have ended. */
-    List<TestSession> sessions() {
+    public List<TestSession> sessions() {
         return sessions;
     }
 
     /** Makes the next entry. */
-    void step() {
+    public void step() {
         replica.later(pause());
         if (replica.nowMillis() >= replica.machine().nextDeadlineMillis() && random.nextBoolean()) {
             // An idle leader writes such entries too.

@@ -9,6 +9,7 @@ import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.LockMode;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.ServiceEvent;
+import io.balsa.statemachine.state.locks.LockInternals;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.EnumSet;
 import java.util.List;
@@ -40,10 +41,10 @@ class RandomWorkloadTest {
             workload.step();
             LogEntry entry = replica.log().get(step);
             byte[] bytes = witness.apply(entry);
-            boolean granted = replica.machine().state().locks().all().stream()
+            boolean granted = LockInternals.all(replica.machine().state().locks()).stream()
                     .flatMap(lock -> lock.holdings().stream())
                     .anyMatch(holding -> holding.token() == entry.index());
-            replica.machine().state().locks().all().forEach(lock -> modes.add(lock.mode()));
+            LockInternals.all(replica.machine().state().locks()).forEach(lock -> modes.add(lock.mode()));
             if (entry.type() == EntryType.COMMAND) {
                 Result result = Result.parseFrom(bytes);
                 outcomes.add(result.getOutcomeCase());

@@ -11,6 +11,7 @@ import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.WatchKey;
 import io.balsa.statemachine.state.services.EventHistory;
+import io.balsa.statemachine.state.services.ServiceInternals;
 import io.balsa.statemachine.state.sessions.ServiceKey;
 import io.balsa.statemachine.state.tables.HeapSize;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
@@ -129,8 +130,10 @@ class StateHeapTest {
         }
 
         EventHistory history = replica.machine().state().history();
-        assertThat(history.heapBytes()).isBetween(history.bytes(), history.bytes() + 10_000);
-        assertThat(Allocations.of(() -> replica.watches("shop", 0).join())).isLessThan(10 * history.bytes());
+        assertThat(history.heapBytes())
+                .isBetween(ServiceInternals.bytes(history), ServiceInternals.bytes(history) + 10_000);
+        assertThat(Allocations.of(() -> replica.watches("shop", 0).join()))
+                .isLessThan(10 * ServiceInternals.bytes(history));
         assertThat(TestReplica.answer(replica.watches("shop", 0))
                         .getServiceEvents()
                         .getEventsList())

@@ -24,18 +24,18 @@ import java.util.List;
 import java.util.Map;
 
 /** One group in transactions over several groups, with one client that has a session there. */
-final class TestGroup {
+public final class TestGroup {
     private final String id;
     private final StateMachineLimits limits;
     private TestReplica replica;
     private TestSession session;
 
     /** @param digit another one for each group */
-    TestGroup(char digit) {
+    public TestGroup(char digit) {
         this(digit, StateMachineLimits.DEFAULT);
     }
 
-    TestGroup(char digit, StateMachineLimits limits) {
+    public TestGroup(char digit, StateMachineLimits limits) {
         this.limits = limits;
         replica = new TestReplica(limits);
         session = replica.open("client");
@@ -46,35 +46,35 @@ final class TestGroup {
                 .getId();
     }
 
-    String id() {
+    public String id() {
         return id;
     }
 
-    TestReplica replica() {
+    public TestReplica replica() {
         return replica;
     }
 
-    TestSession session() {
+    public TestSession session() {
         return session;
     }
 
     /** Goes on with another replica, which begins with a snapshot. */
-    void restore() {
+    public void restore() {
         replica = replica.restored(limits);
         session = session.on(replica);
     }
 
     /** A command of the client. */
-    Command.Builder command() {
+    public Command.Builder command() {
         return session.next().setVersion(FormatVersions.WITH_TRANSACTIONS);
     }
 
-    Result send(Command.Builder command) {
+    public Result send(Command.Builder command) {
         return session.send(command);
     }
 
     /** A transaction that this group decides. */
-    TransactionId transaction(long number) {
+    public TransactionId transaction(long number) {
         return TransactionId.newBuilder()
                 .setGroup(id)
                 .setSession(session.id())
@@ -82,7 +82,7 @@ final class TestGroup {
                 .build();
     }
 
-    static Transact part(Collection<String> read, Map<String, String> written) {
+    public static Transact part(Collection<String> read, Map<String, String> written) {
         Transact.Builder part = Transact.newBuilder();
         read.forEach(key ->
                 part.addThen(Action.newBuilder().setGetKey(GetKey.newBuilder().setKey(key))));
@@ -90,24 +90,24 @@ final class TestGroup {
         return part.build();
     }
 
-    static Put put(String key, String value) {
+    public static Put put(String key, String value) {
         return Put.newBuilder()
                 .setKey(key)
                 .setValue(ByteString.copyFromUtf8(value))
                 .build();
     }
 
-    static Transact puts(String key, String value) {
+    public static Transact puts(String key, String value) {
         return part(List.of(), Map.of(key, value));
     }
 
-    static Condition exists(String key, boolean exists) {
+    public static Condition exists(String key, boolean exists) {
         return Condition.newBuilder()
                 .setKey(KeyCondition.newBuilder().setKey(key).setExists(exists))
                 .build();
     }
 
-    Result prepares(TransactionId transaction, Transact part) {
+    public Result prepares(TransactionId transaction, Transact part) {
         return send(command()
                 .setPreparePart(PreparePart.newBuilder()
                         .setPart(part)
@@ -115,7 +115,7 @@ final class TestGroup {
                         .setParticipant(id)));
     }
 
-    Result commits(TransactionId transaction, Transact part, String... participants) {
+    public Result commits(TransactionId transaction, Transact part, String... participants) {
         return send(command()
                 .setCommitParts(CommitParts.newBuilder()
                         .setPart(part)
@@ -124,7 +124,7 @@ final class TestGroup {
     }
 
     /** Whether there was such a part. */
-    boolean finishes(TransactionId transaction, boolean commit) {
+    public boolean finishes(TransactionId transaction, boolean commit) {
         FinishParts.Builder finish = FinishParts.newBuilder().setParticipant(id);
         Result result = send(
                 command().setFinishParts(commit ? finish.addCommitted(transaction) : finish.addUndone(transaction)));
@@ -134,7 +134,7 @@ final class TestGroup {
         return result.getPartsFinished().getExisted(0);
     }
 
-    boolean settles(TransactionId transaction) {
+    public boolean settles(TransactionId transaction) {
         Result result = send(
                 command().setSettleTransaction(SettleTransaction.newBuilder().setId(transaction)));
         if (!result.hasTransactionSettled()) {
@@ -143,12 +143,12 @@ final class TestGroup {
         return result.getTransactionSettled().getCommitted();
     }
 
-    Result forgets(TransactionId... transactions) {
+    public Result forgets(TransactionId... transactions) {
         return send(
                 command().setForgetTransactions(ForgetTransactions.newBuilder().addAllIds(List.of(transactions))));
     }
 
-    PartList unfinished() {
+    public PartList unfinished() {
         return replica.ask(TestReplica.query()
                         .setListParts(ListParts.getDefaultInstance())
                         .build())

@@ -28,6 +28,7 @@ import io.balsa.statemachine.proto.LockState;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.UseFormat;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchLock;
@@ -42,8 +43,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Applies entries with growing indexes and times to a state machine, with reads between them, like a server. */
-final class TestReplica {
-    static final long SESSION_TTL = 100_000;
+public final class TestReplica {
+    public static final long SESSION_TTL = 100_000;
 
     private final CoordinationStateMachine machine;
     private final List<LogEntry> log = new ArrayList<>();
@@ -51,51 +52,59 @@ final class TestReplica {
     private long lastIndex;
     private int nonces;
 
-    TestReplica() {
+    public TestReplica() {
         this(StateMachineLimits.DEFAULT);
     }
 
-    TestReplica(StateMachineLimits limits) {
+    public TestReplica(StateMachineLimits limits) {
         machine = new CoordinationStateMachine(limits);
     }
 
-    CoordinationStateMachine machine() {
+    public CoordinationStateMachine machine() {
         return machine;
     }
 
+    public TestTables tables() {
+        return new TestTables(machine);
+    }
+
+    public int parkedReadCount() {
+        return machine.parkedReadCount();
+    }
+
     /** All entries so far. */
-    List<LogEntry> log() {
+    public List<LogEntry> log() {
         return log;
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return lastIndex;
     }
 
-    long nowMillis() {
+    public long nowMillis() {
         return nowMillis;
     }
 
     /** Adds this time to the next entry. */
-    TestReplica later(long millis) {
+    public TestReplica later(long millis) {
         nowMillis += millis;
         return this;
     }
 
     /** Applies an entry after this time. */
-    TestReplica passes(long millis) {
+    public TestReplica passes(long millis) {
         later(millis).append(EntryType.CLOCK, new byte[0]);
         return this;
     }
 
-    byte[] append(EntryType type, byte[] payload) {
+    public byte[] append(EntryType type, byte[] payload) {
         lastIndex++;
         LogEntry entry = new LogEntry(lastIndex, 1, type, nowMillis, payload);
         log.add(entry);
         return machine.apply(entry);
     }
 
-    Result execute(byte[] command) {
+    public Result execute(byte[] command) {
         try {
             return Result.parseFrom(append(EntryType.COMMAND, command));
         } catch (InvalidProtocolBufferException e) {
@@ -103,12 +112,12 @@ final class TestReplica {
         }
     }
 
-    Result execute(Command command) {
+    public Result execute(Command command) {
         return execute(command.toByteArray());
     }
 
     /** Records a format, as a leader does once all members know it. */
-    TestReplica uses(int format) {
+    public TestReplica uses(int format) {
         execute(Command.newBuilder()
                 .setVersion(format)
                 .setUseFormat(UseFormat.newBuilder().setFormat(format))
@@ -117,7 +126,7 @@ final class TestReplica {
     }
 
     /** The next of a series of different nonces. */
-    ByteString nonce() {
+    public ByteString nonce() {
         nonces++;
         byte[] nonce = new byte[16];
         nonce[0] = (byte) nonces;
@@ -125,7 +134,7 @@ final class TestReplica {
         return ByteString.copyFrom(nonce);
     }
 
-    static Command openCommand(String clientName, long ttlMillis, ByteString nonce) {
+    public static Command openCommand(String clientName, long ttlMillis, ByteString nonce) {
         return Command.newBuilder()
                 .setVersion(1)
                 .setOpenSession(OpenSession.newBuilder()
@@ -135,11 +144,11 @@ final class TestReplica {
                 .build();
     }
 
-    TestSession open(String clientName) {
+    public TestSession open(String clientName) {
         return open(clientName, SESSION_TTL);
     }
 
-    TestSession open(String clientName, long ttlMillis) {
+    public TestSession open(String clientName, long ttlMillis) {
         Result result = execute(openCommand(clientName, ttlMillis, nonce()));
         assertThat(result.hasSessionOpened()).as(result.toString()).isTrue();
         return new TestSession(this, result.getSessionOpened().getSession());
@@ -147,17 +156,17 @@ final class TestReplica {
 
     // ---- reads -----------------------------------------------------------------------------------------------------
 
-    CompletableFuture<byte[]> read(Query query) {
+    public CompletableFuture<byte[]> read(Query query) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         machine.read(query.toByteArray(), reply);
         return reply;
     }
 
-    Answer ask(Query query) {
+    public Answer ask(Query query) {
         return answer(read(query));
     }
 
-    static Answer answer(CompletableFuture<byte[]> reply) {
+    public static Answer answer(CompletableFuture<byte[]> reply) {
         assertThat(reply).isCompleted();
         try {
             return Answer.parseFrom(reply.join());
@@ -166,16 +175,16 @@ final class TestReplica {
         }
     }
 
-    static Query.Builder query() {
+    public static Query.Builder query() {
         return Query.newBuilder().setVersion(1);
     }
 
-    LockState lock(String name) {
+    public LockState lock(String name) {
         return ask(query().setGetLock(GetLock.newBuilder().setName(name)).build())
                 .getLockState();
     }
 
-    CompletableFuture<byte[]> awaits(String lock, TestSession session) {
+    public CompletableFuture<byte[]> awaits(String lock, TestSession session) {
         return read(query().setAwaitLock(AwaitLock.newBuilder()
                         .setName(lock)
                         .setSession(session.id())
@@ -183,7 +192,7 @@ final class TestReplica {
                 .build());
     }
 
-    Answer locks(String prefix, String afterName, int limit) {
+    public Answer locks(String prefix, String afterName, int limit) {
         return ask(query().setListLocks(ListLocks.newBuilder()
                         .setPrefix(prefix)
                         .setAfterName(afterName)
@@ -191,26 +200,26 @@ final class TestReplica {
                 .build());
     }
 
-    CompletableFuture<byte[]> watchesLock(String name, long seenVersion) {
+    public CompletableFuture<byte[]> watchesLock(String name, long seenVersion) {
         return read(query().setWatchLock(WatchLock.newBuilder().setName(name).setSeenVersion(seenVersion))
                 .build());
     }
 
     /** The sessions of a lock's holders, in their order. */
-    List<Long> holdersOf(String lock) {
+    public List<Long> holdersOf(String lock) {
         return lock(lock).getHoldersList().stream().map(LockHolder::getSession).toList();
     }
 
-    Answer services(String name) {
+    public Answer services(String name) {
         return ask(
                 query().setListServices(ListServices.newBuilder().setName(name)).build());
     }
 
-    CompletableFuture<byte[]> watches(String name, long afterIndex) {
+    public CompletableFuture<byte[]> watches(String name, long afterIndex) {
         return watches(name, afterIndex, 0);
     }
 
-    CompletableFuture<byte[]> watches(String name, long afterIndex, int maxEvents) {
+    public CompletableFuture<byte[]> watches(String name, long afterIndex, int maxEvents) {
         return read(query().setWatchServices(WatchServices.newBuilder()
                         .setName(name)
                         .setAfterIndex(afterIndex)
@@ -218,45 +227,45 @@ final class TestReplica {
                 .build());
     }
 
-    Answer key(String key) {
+    public Answer key(String key) {
         return ask(query().setGetKey(GetKey.newBuilder().setKey(key)).build());
     }
 
     /** The value of a key after this entry. */
-    Answer key(String key, long atRevision) {
+    public Answer key(String key, long atRevision) {
         return ask(query().setGetKey(GetKey.newBuilder().setKey(key).setAtRevision(atRevision))
                 .build());
     }
 
-    CompletableFuture<byte[]> watchesKeys(WatchKeys.Builder watch) {
+    public CompletableFuture<byte[]> watchesKeys(WatchKeys.Builder watch) {
         return read(query().setWatchKeys(watch).build());
     }
 
-    CompletableFuture<byte[]> watchesKeys(String prefix, long afterRevision) {
+    public CompletableFuture<byte[]> watchesKeys(String prefix, long afterRevision) {
         return watchesKeys(WatchKeys.newBuilder().setPrefix(prefix).setAfterRevision(afterRevision));
     }
 
-    Answer keys(ListKeys.Builder query) {
+    public Answer keys(ListKeys.Builder query) {
         return ask(query().setListKeys(query).build());
     }
 
-    CounterState counter(String name) {
+    public CounterState counter(String name) {
         return ask(query().setGetCounter(GetCounter.newBuilder().setName(name)).build())
                 .getCounterState();
     }
 
-    CompletableFuture<byte[]> awaitsCounter(CounterKind kind, String name, long atMost) {
+    public CompletableFuture<byte[]> awaitsCounter(CounterKind kind, String name, long atMost) {
         return read(query().setAwaitCounter(
                         AwaitCounter.newBuilder().setKind(kind).setName(name).setAtMost(atMost))
                 .build());
     }
 
-    BarrierState barrier(String name) {
+    public BarrierState barrier(String name) {
         return ask(query().setGetBarrier(GetBarrier.newBuilder().setName(name)).build())
                 .getBarrierState();
     }
 
-    CompletableFuture<byte[]> awaitsBarrier(String name, TestSession session) {
+    public CompletableFuture<byte[]> awaitsBarrier(String name, TestSession session) {
         return read(query().setAwaitBarrier(AwaitBarrier.newBuilder()
                         .setName(name)
                         .setSession(session.id())
@@ -264,7 +273,7 @@ final class TestReplica {
                 .build());
     }
 
-    boolean isOpen(long session) {
+    public boolean isOpen(long session) {
         return ask(query().setGetSession(GetSession.newBuilder().setSession(session))
                         .build())
                 .getSessionState()
@@ -273,13 +282,13 @@ final class TestReplica {
 
     // ---- snapshots -------------------------------------------------------------------------------------------------
 
-    byte[] snapshot() {
+    public byte[] snapshot() {
         try (StateMachine.Snapshot snapshot = machine.cutSnapshot()) {
             return bytesOf(snapshot);
         }
     }
 
-    static byte[] bytesOf(StateMachine.Snapshot snapshot) {
+    public static byte[] bytesOf(StateMachine.Snapshot snapshot) {
         try {
             ByteArrayOutputStream output = new ByteArrayOutputStream();
             snapshot.writeTo(output);
@@ -289,8 +298,19 @@ final class TestReplica {
         }
     }
 
+    /** A snapshot with these records, which need not describe a possible state. */
+    public static byte[] snapshotOf(List<SnapshotRecord> records) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        SnapshotCodec.Writer writer = new SnapshotCodec.Writer(bytes, FormatVersions.SNAPSHOT);
+        for (SnapshotRecord record : records) {
+            writer.write(record);
+        }
+        writer.finish();
+        return bytes.toByteArray();
+    }
+
     /** Another replica that starts from a snapshot of this one. */
-    TestReplica restored(StateMachineLimits limits) {
+    public TestReplica restored(StateMachineLimits limits) {
         TestReplica other = new TestReplica(limits);
         try {
             other.machine.restore(new ByteArrayInputStream(snapshot()));
@@ -303,7 +323,7 @@ final class TestReplica {
         return other;
     }
 
-    TestReplica restored() {
+    public TestReplica restored() {
         return restored(StateMachineLimits.DEFAULT);
     }
 }

@@ -11,50 +11,50 @@ import io.balsa.statemachine.proto.LockQueued;
 import io.balsa.statemachine.proto.Result;
 
 /** Reads results in tests. Fails if a result has another type. */
-final class TestResults {
+public final class TestResults {
     private TestResults() {}
 
-    static LockGranted granted(Result result) {
+    public static LockGranted granted(Result result) {
         assertThat(result.hasLockGranted()).as("granted, not %s", result).isTrue();
         return result.getLockGranted();
     }
 
-    static long token(Result result) {
+    public static long token(Result result) {
         return granted(result).getToken();
     }
 
-    static LockQueued queued(Result result) {
+    public static LockQueued queued(Result result) {
         assertThat(result.hasLockQueued()).as("queued, not %s", result).isTrue();
         return result.getLockQueued();
     }
 
-    static int released(Result result) {
+    public static int released(Result result) {
         assertThat(result.hasLockReleased()).as("released, not %s", result).isTrue();
         return result.getLockReleased().getRemainingCount();
     }
 
-    static CounterUpdated counted(Result result) {
+    public static CounterUpdated counted(Result result) {
         assertThat(result.hasCounterUpdated()).as("a counter, not %s", result).isTrue();
         return result.getCounterUpdated();
     }
 
-    static BarrierArrived arrived(Result result) {
+    public static BarrierArrived arrived(Result result) {
         assertThat(result.hasBarrierArrived()).as("arrived, not %s", result).isTrue();
         return result.getBarrierArrived();
     }
 
-    static BarrierLeft left(Result result) {
+    public static BarrierLeft left(Result result) {
         assertThat(result.hasBarrierLeft()).as("left, not %s", result).isTrue();
         return result.getBarrierLeft();
     }
 
-    static Error.Code error(Result result) {
+    public static Error.Code error(Result result) {
         assertThat(result.hasError()).as("an error, not %s", result).isTrue();
         return result.getError().getCode();
     }
 
     /** Each of these commands was refused for this reason. */
-    static void assertAllRefused(Error.Code reason, Result... results) {
+    public static void assertAllRefused(Error.Code reason, Result... results) {
         assertThat(results).allSatisfy(result -> assertThat(error(result)).isEqualTo(reason));
     }
 }

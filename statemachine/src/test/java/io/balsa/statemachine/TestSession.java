@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One client: numbers its commands, and acknowledges each result with the next command. */
-final class TestSession {
-    static final long LOCK_TTL = 10_000;
+public final class TestSession {
+    public static final long LOCK_TTL = 10_000;
     static final long LONG_WAIT = 60_000;
 
     private final TestReplica replica;
@@ -40,7 +40,7 @@ final class TestSession {
     private final AtomicLong sequence;
     private Command lastCommand;
 
-    TestSession(TestReplica replica, long id) {
+    public TestSession(TestReplica replica, long id) {
         this(replica, id, 1, new AtomicLong());
     }
 
@@ -51,25 +51,25 @@ final class TestSession {
         this.sequence = sequence;
     }
 
-    long id() {
+    public long id() {
         return id;
     }
 
-    long holder() {
+    public long holder() {
         return holder;
     }
 
     /** Another handle of the same session. */
-    TestSession as(long otherHolder) {
+    public TestSession as(long otherHolder) {
         return new TestSession(replica, id, otherHolder, sequence);
     }
 
     /** The same session with another replica. */
-    TestSession on(TestReplica otherReplica) {
+    public TestSession on(TestReplica otherReplica) {
         return new TestSession(otherReplica, id, holder, sequence);
     }
 
-    Command.Builder next() {
+    public Command.Builder next() {
         long number = sequence.incrementAndGet();
         return Command.newBuilder()
                 .setVersion(1)
@@ -78,39 +78,39 @@ final class TestSession {
                 .setAcknowledged(number - 1);
     }
 
-    Result send(Command.Builder command) {
+    public Result send(Command.Builder command) {
         lastCommand = command.build();
         return replica.execute(lastCommand);
     }
 
     /** Sends the last command again, as after a lost answer. */
-    Result retries() {
+    public Result retries() {
         return replica.execute(lastCommand);
     }
 
-    Optional<Command> lastCommand() {
+    public Optional<Command> lastCommand() {
         return Optional.ofNullable(lastCommand);
     }
 
-    Result keepsAlive() {
+    public Result keepsAlive() {
         return send(next().setKeepAlive(KeepAlive.getDefaultInstance()));
     }
 
-    Result closes() {
+    public Result closes() {
         return send(next().setCloseSession(CloseSession.getDefaultInstance()));
     }
 
     // ---- locks -----------------------------------------------------------------------------------------------------
 
-    Result tries(String lock) {
+    public Result tries(String lock) {
         return acquires(lock, LOCK_TTL, 0);
     }
 
-    Result waitsFor(String lock) {
+    public Result waitsFor(String lock) {
         return acquires(lock, LOCK_TTL, LONG_WAIT);
     }
 
-    Result acquires(String lock, long ttlMillis, long waitMillis) {
+    public Result acquires(String lock, long ttlMillis, long waitMillis) {
         return send(next().setAcquireLock(AcquireLock.newBuilder()
                 .setName(lock)
                 .setHolder(holder)
@@ -118,30 +118,30 @@ final class TestSession {
                 .setWaitMillis(waitMillis)));
     }
 
-    Result reads(String lock) {
+    public Result reads(String lock) {
         return asks(shared(lock));
     }
 
-    Result waitsToRead(String lock) {
+    public Result waitsToRead(String lock) {
         return asks(shared(lock).setWaitMillis(LONG_WAIT));
     }
 
-    static AcquireLock.Builder shared(String lock) {
+    public static AcquireLock.Builder shared(String lock) {
         return AcquireLock.newBuilder()
                 .setName(lock)
                 .setMode(LockMode.LOCK_MODE_SHARED)
                 .setTtlMillis(LOCK_TTL);
     }
 
-    Result takes(String semaphore, int permits, int capacity) {
+    public Result takes(String semaphore, int permits, int capacity) {
         return asks(permits(semaphore, permits, capacity));
     }
 
-    Result waitsToTake(String semaphore, int permits, int capacity) {
+    public Result waitsToTake(String semaphore, int permits, int capacity) {
         return asks(permits(semaphore, permits, capacity).setWaitMillis(LONG_WAIT));
     }
 
-    static AcquireLock.Builder permits(String semaphore, int permits, int capacity) {
+    public static AcquireLock.Builder permits(String semaphore, int permits, int capacity) {
         return AcquireLock.newBuilder()
                 .setName(semaphore)
                 .setMode(LockMode.LOCK_MODE_PERMITS)
@@ -151,16 +151,16 @@ final class TestSession {
     }
 
     /** Sends a request for a lock with the holder number of this handle. */
-    Result asks(AcquireLock.Builder acquire) {
+    public Result asks(AcquireLock.Builder acquire) {
         Command.Builder command = next().setAcquireLock(acquire.setHolder(holder));
         return send(command.setVersion(FormatVersions.neededBy(command)));
     }
 
-    Result renews(String lock, long token) {
+    public Result renews(String lock, long token) {
         return renews(lock, token, LOCK_TTL);
     }
 
-    Result renews(String lock, long token, long ttlMillis) {
+    public Result renews(String lock, long token, long ttlMillis) {
         return send(next().setRenewLock(RenewLock.newBuilder()
                 .setName(lock)
                 .setHolder(holder)
@@ -168,13 +168,13 @@ final class TestSession {
                 .setTtlMillis(ttlMillis)));
     }
 
-    Result releases(String lock, long token) {
+    public Result releases(String lock, long token) {
         return send(next().setReleaseLock(
                         ReleaseLock.newBuilder().setName(lock).setHolder(holder).setToken(token)));
     }
 
     /** Releases a lock of another session. */
-    Result releasesFor(TestSession owner, String lock, long token) {
+    public Result releasesFor(TestSession owner, String lock, long token) {
         return send(next().setReleaseLock(ReleaseLock.newBuilder()
                 .setName(lock)
                 .setOwnerSession(owner.id())
@@ -182,14 +182,14 @@ final class TestSession {
                 .setToken(token)));
     }
 
-    Result cancels(String lock) {
+    public Result cancels(String lock) {
         return send(
                 next().setCancelAcquire(CancelAcquire.newBuilder().setName(lock).setHolder(holder)));
     }
 
     // ---- services --------------------------------------------------------------------------------------------------
 
-    Result registers(String name, String instanceId, String address) {
+    public Result registers(String name, String instanceId, String address) {
         return registers(ServiceInstance.newBuilder()
                 .setName(name)
                 .setId(instanceId)
@@ -198,12 +198,12 @@ final class TestSession {
                 .build());
     }
 
-    Result registers(ServiceInstance instance) {
+    public Result registers(ServiceInstance instance) {
         return send(next().setRegisterService(RegisterService.newBuilder().setInstance(instance)));
     }
 
     /** Registers an instance, unless a session has it that is neither this one nor one of the given ones. */
-    Result registersUnlessTaken(ServiceInstance instance, Long... ownSessions) {
+    public Result registersUnlessTaken(ServiceInstance instance, Long... ownSessions) {
         Command.Builder command = next().setRegisterService(RegisterService.newBuilder()
                 .setInstance(instance)
                 .setKeepOthers(true)
@@ -212,11 +212,11 @@ final class TestSession {
     }
 
     /** Reports the result of a health check. */
-    Result reports(String name, String instanceId, long registrationIndex, boolean isFailing) {
+    public Result reports(String name, String instanceId, long registrationIndex, boolean isFailing) {
         return reports(name, instanceId, registrationIndex, isFailing, "");
     }
 
-    Result reports(String name, String instanceId, long registrationIndex, boolean isFailing, String reason) {
+    public Result reports(String name, String instanceId, long registrationIndex, boolean isFailing, String reason) {
         Command.Builder command = next().setReportCheck(ReportCheck.newBuilder()
                 .setName(name)
                 .setId(instanceId)
@@ -226,11 +226,11 @@ final class TestSession {
         return send(command.setVersion(FormatVersions.neededBy(command)));
     }
 
-    Result deregisters(String name, String instanceId) {
+    public Result deregisters(String name, String instanceId) {
         return deregisters(name, instanceId, 0);
     }
 
-    Result deregisters(String name, String instanceId, long registrationIndex) {
+    public Result deregisters(String name, String instanceId, long registrationIndex) {
         return send(next().setDeregisterService(DeregisterService.newBuilder()
                 .setName(name)
                 .setId(instanceId)
@@ -239,21 +239,21 @@ final class TestSession {
 
     // ---- keys ------------------------------------------------------------------------------------------------------
 
-    Result puts(String key, String value) {
+    public Result puts(String key, String value) {
         return send(next().setPut(Put.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8(value))));
     }
 
     /** Writes a value that ends after this time. */
-    Result putsFor(long ttlMillis, String key, String value) {
+    public Result putsFor(long ttlMillis, String key, String value) {
         return puts(key, value, Lifetime.newBuilder().setTtlMillis(ttlMillis));
     }
 
     /** Writes a value that ends with this session. */
-    Result putsWithSession(String key, String value) {
+    public Result putsWithSession(String key, String value) {
         return puts(key, value, Lifetime.newBuilder().setWithSession(true));
     }
 
-    Result puts(String key, String value, Lifetime.Builder lifetime) {
+    public Result puts(String key, String value, Lifetime.Builder lifetime) {
         return send(next().setVersion(FormatVersions.WITH_TRANSACTIONS)
                 .setPut(Put.newBuilder()
                         .setKey(key)
@@ -262,32 +262,32 @@ final class TestSession {
     }
 
     /** @param limit 0 for all keys with the prefix */
-    Result deletesAll(String prefix, int limit) {
+    public Result deletesAll(String prefix, int limit) {
         return send(next().setVersion(FormatVersions.WITH_TRANSACTIONS)
                 .setDeleteKeys(DeleteKeys.newBuilder().setPrefix(prefix).setLimit(limit)));
     }
 
-    Result deletes(String key) {
+    public Result deletes(String key) {
         return send(next().setDelete(Delete.newBuilder().setKey(key)));
     }
 
-    Result swaps(CompareAndSet.Builder compareAndSet) {
+    public Result swaps(CompareAndSet.Builder compareAndSet) {
         return send(next().setCompareAndSet(compareAndSet));
     }
 
-    Result transacts(Transact transact) {
+    public Result transacts(Transact transact) {
         return send(next().setVersion(FormatVersions.WITH_TRANSACTIONS).setTransact(transact));
     }
 
     // ---- counters and barriers -------------------------------------------------------------------------------------
 
-    Result adds(String counter, long delta) {
+    public Result adds(String counter, long delta) {
         return updates(UpdateCounter.newBuilder()
                 .setName(counter)
                 .setAdd(AddToCounter.newBuilder().setDelta(delta)));
     }
 
-    Result adds(String counter, long delta, long floor) {
+    public Result adds(String counter, long delta, long floor) {
         return updates(UpdateCounter.newBuilder()
                 .setName(counter)
                 .setAdd(AddToCounter.newBuilder()
@@ -296,22 +296,22 @@ final class TestSession {
                         .setFloor(floor)));
     }
 
-    Result sets(String counter, long value) {
+    public Result sets(String counter, long value) {
         return updates(UpdateCounter.newBuilder().setName(counter).setSet(value));
     }
 
-    Result swaps(String counter, long expected, long newValue) {
+    public Result swaps(String counter, long expected, long newValue) {
         return updates(UpdateCounter.newBuilder()
                 .setName(counter)
                 .setCompareAndSet(
                         CompareAndSetCounter.newBuilder().setExpected(expected).setNewValue(newValue)));
     }
 
-    Result updates(UpdateCounter.Builder update) {
+    public Result updates(UpdateCounter.Builder update) {
         return send(next().setVersion(2).setUpdateCounter(update));
     }
 
-    Result arrives(String barrier, int parties) {
+    public Result arrives(String barrier, int parties) {
         return send(next().setVersion(2)
                 .setArriveAtBarrier(ArriveAtBarrier.newBuilder()
                         .setName(barrier)
@@ -319,7 +319,7 @@ final class TestSession {
                         .setHolder(holder)));
     }
 
-    Result leaves(String barrier) {
+    public Result leaves(String barrier) {
         return send(next().setVersion(2)
                 .setLeaveBarrier(LeaveBarrier.newBuilder().setName(barrier).setHolder(holder)));
     }

@@ -12,6 +12,7 @@ import io.balsa.statemachine.proto.ServiceEvents;
 import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchServices;
+import io.balsa.statemachine.state.keys.KeyInternals;
 import io.balsa.statemachine.state.tables.ForgottenChanges;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.nio.charset.StandardCharsets;
@@ -156,8 +157,8 @@ class WatchCursorTest {
 
             String prefix = (char) ('a' + random.nextInt(20)) + "/";
             long cursor = Math.max(1, replica.lastIndex() - random.nextInt(3 * HISTORY));
-            long beginning =
-                    replica.machine().state().keyValues().table().history().beginning();
+            long beginning = KeyInternals.beginning(
+                    replica.machine().state().keyValues().table().history());
             List<Long> missed = changed.keySet().stream()
                     .filter(index -> index > cursor && changed.get(index).startsWith(prefix))
                     .sorted()

@@ -186,7 +186,7 @@ public final class BarrierTable {
     }
 
     /** All barriers by name; a view. */
-    public Collection<Barrier> all() {
+    Collection<Barrier> all() {
         return byName.values();
     }
 
@@ -194,7 +194,7 @@ public final class BarrierTable {
         return byName.size();
     }
 
-    public int arrivalCount() {
+    int arrivalCount() {
         return arrivalCount;
     }
 

@@ -175,7 +175,7 @@ public final class CounterTable {
     }
 
     /** All counters that are not 0, by kind and name; a view. */
-    public Iterable<Map.Entry<CounterKey, Counter>> all() {
+    Iterable<Map.Entry<CounterKey, Counter>> all() {
         return counters.entries();
     }
 

@@ -231,7 +231,7 @@ public final class KeyHistory {
     }
 
     /** The earliest revision that can be read. */
-    public long beginning() {
+    long beginning() {
         return droppedThrough;
     }
 

@@ -535,7 +535,7 @@ public final class LockTable {
     }
 
     /** All locks by name; a view. */
-    public Collection<NamedLock> all() {
+    Collection<NamedLock> all() {
         return byName.values();
     }
 
@@ -553,7 +553,7 @@ public final class LockTable {
         return byName.from(name, inclusive);
     }
 
-    public int holderCount() {
+    int holderCount() {
         return holderCount;
     }
 
@@ -576,7 +576,7 @@ public final class LockTable {
     }
 
     /** The bytes of the texts of all holders and waiters. */
-    public long dataBytes() {
+    long dataBytes() {
         return dataBudget.usedBytes();
     }
 }

@@ -227,11 +227,11 @@ public final class EventHistory {
                 .build();
     }
 
-    public int size() {
+    int size() {
         return count;
     }
 
-    public long bytes() {
+    long bytes() {
         return bytes;
     }
 

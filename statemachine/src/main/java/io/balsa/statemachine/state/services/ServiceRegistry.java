@@ -270,7 +270,7 @@ public final class ServiceRegistry {
     }
 
     /** All instances, by name and id; a view. */
-    public Collection<RegisteredService> all() {
+    Collection<RegisteredService> all() {
         return services.values();
     }
 
@@ -296,7 +296,7 @@ public final class ServiceRegistry {
                 List.of(SnapshotRecord.newBuilder().setService(service).build()));
     }
 
-    public int size() {
+    int size() {
         return services.size();
     }
 

@@ -78,7 +78,7 @@ public final class NamedLock extends Chain.Link {
         return version;
     }
 
-    public boolean isHeld() {
+    boolean isHeld() {
         return only != null || many != null;
     }
 

@@ -242,7 +242,7 @@ public final class SessionTable {
         return resultBudget;
     }
 
-    public int size() {
+    int size() {
         return byId.size();
     }
 

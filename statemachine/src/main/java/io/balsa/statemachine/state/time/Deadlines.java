@@ -75,7 +75,7 @@ public final class Deadlines {
         return size == 0 ? StateMachine.NO_DEADLINE : heap[0].deadlineMillis();
     }
 
-    public int size() {
+    int size() {
         return size;
     }
 

@@ -9,9 +9,9 @@ import io.balsa.statemachine.state.keys.KeySpan;
  *
  * <p>Like that history it belongs to this server, so no command may depend on it. Its size is fixed.
  */
-public final class CommittedParts {
+final class CommittedParts {
     /** The number of entries; a power of two. */
-    public static final int CAPACITY = 4096;
+    static final int CAPACITY = 4096;
 
     // Rings, allocated on first use: most groups never take part in a transaction over several groups.
     private long[] finishedAt = {};

@@ -476,7 +476,7 @@ public final class AccessTable {
     }
 
     /** All tokens by id. */
-    public List<Token> tokens() {
+    List<Token> tokens() {
         return records();
     }
 

@@ -1,8 +1,13 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import static io.balsa.statemachine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.TestTables;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.LockMode;
@@ -90,10 +95,10 @@ class LockFormatsTest {
 
         restored.restore(new ByteArrayInputStream(HexFormat.of().parseHex(OLD_SNAPSHOT)));
 
-        NamedLock lock = restored.state().locks().find("orders");
+        NamedLock lock = new TestTables(restored).locks().find("orders");
         assertThat(lock.mode()).isEqualTo(LockMode.LOCK_MODE_EXCLUSIVE);
-        assertThat(SimpleLocks.all(restored.state().locks()))
-                .isEqualTo(SimpleLocks.all(replica.machine().state().locks()));
+        assertThat(SimpleLocks.all(new TestTables(restored).locks()))
+                .isEqualTo(SimpleLocks.all(replica.tables().locks()));
         assertThat(lock.firstHolding().count()).isEqualTo(2);
         assertThat(lock.firstWaiter().sinceMillis()).isZero();
     }

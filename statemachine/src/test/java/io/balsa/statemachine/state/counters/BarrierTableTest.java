@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.counters;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestResults.arrived;
@@ -8,6 +8,10 @@ import static io.balsa.statemachine.TestResults.left;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.AwaitedBarrier;
 import io.balsa.statemachine.proto.BarrierLeft;
 import io.balsa.statemachine.proto.BarrierState;
@@ -21,7 +25,6 @@ import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.SnapshotSession;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,19 +159,18 @@ class BarrierTableTest {
     }
 
     private static void restore(SnapshotBarrier... barriers) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        SnapshotCodec.Writer writer = new SnapshotCodec.Writer(bytes, FormatVersions.SNAPSHOT);
-        writer.write(SnapshotRecord.newBuilder()
+        List<SnapshotRecord> records = new ArrayList<>();
+        records.add(SnapshotRecord.newBuilder()
                 .setHead(SnapshotHead.newBuilder().setIndex(9))
                 .build());
-        writer.write(SnapshotRecord.newBuilder()
+        records.add(SnapshotRecord.newBuilder()
                 .setSession(SnapshotSession.newBuilder().setId(1).setTtlMillis(1000))
                 .build());
         for (SnapshotBarrier barrier : barriers) {
-            writer.write(SnapshotRecord.newBuilder().setBarrier(barrier).build());
+            records.add(SnapshotRecord.newBuilder().setBarrier(barrier).build());
         }
-        writer.finish();
-        new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes.toByteArray()));
+        byte[] bytes = TestReplica.snapshotOf(records);
+        new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes));
     }
 
     /** Compares the table with a set of waiting parties, also after snapshots. */

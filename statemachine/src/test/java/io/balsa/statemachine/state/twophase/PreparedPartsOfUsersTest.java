@@ -1,10 +1,14 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.twophase;
 
 import static io.balsa.statemachine.TestGroup.puts;
 import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.TestGroup;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.ChangeAccess;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;

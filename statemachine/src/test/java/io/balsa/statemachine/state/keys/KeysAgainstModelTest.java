@@ -1,8 +1,12 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Command;
@@ -227,7 +231,7 @@ class KeysAgainstModelTest {
     }
 
     private long earliest() {
-        return replica.machine().state().keyValues().table().history().beginning();
+        return replica.tables().keyValues().table().history().beginning();
     }
 
     private void compareEarlier() {

@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestResults.assertAllRefused;
@@ -9,6 +9,9 @@ import static io.balsa.statemachine.TestResults.released;
 import static io.balsa.statemachine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.AwaitedLock;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.LockState;
@@ -44,7 +47,7 @@ class LockTableTest {
     void tokensGrowWhenALockIsDeletedAndMadeAgain() {
         long first = token(alice.tries("orders"));
         alice.releases("orders", first);
-        assertThat(replica.machine().state().locks().find("orders")).isNull();
+        assertThat(replica.tables().locks().find("orders")).isNull();
 
         long second = token(bob.tries("orders"));
         replica.passes(TestSession.LOCK_TTL);
@@ -83,7 +86,7 @@ class LockTableTest {
         assertThat(awaited.getToken()).isEqualTo(replica.lastIndex());
         assertThat(awaited.getDeadlineMillis()).isEqualTo(replica.nowMillis() + TestSession.LOCK_TTL);
         assertThat(carolsAwait).isNotDone();
-        assertThat(replica.machine().parkedReadCount()).isEqualTo(1);
+        assertThat(replica.parkedReadCount()).isEqualTo(1);
     }
 
     @Test

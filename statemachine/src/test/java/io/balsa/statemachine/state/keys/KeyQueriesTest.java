@@ -1,8 +1,11 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.KeyList;
 import io.balsa.statemachine.proto.ListKeys;

@@ -1,9 +1,10 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.twophase;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestReplica.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.TestGroup;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.ListedTransaction;

@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.statemachine.proto.AcquireLock;
@@ -10,7 +10,6 @@ import io.balsa.statemachine.proto.LockMode;
 import io.balsa.statemachine.proto.ReleaseLock;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.Transacted;
-import io.balsa.statemachine.state.locks.LockTable;
 import io.balsa.statemachine.state.sessions.Holding;
 import io.balsa.statemachine.state.sessions.NamedLock;
 import io.balsa.statemachine.state.sessions.Results;

@@ -1,5 +1,6 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.transactions;
 
+import io.balsa.statemachine.TestTables;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Condition;
 import io.balsa.statemachine.proto.KeyCondition;
@@ -8,6 +9,9 @@ import io.balsa.statemachine.proto.LockCondition;
 import io.balsa.statemachine.proto.LockMode;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.UpdateCounter;
+import io.balsa.statemachine.state.counters.CounterInternals;
+import io.balsa.statemachine.state.locks.LockInternals;
+import io.balsa.statemachine.state.services.ServiceInternals;
 import io.balsa.statemachine.state.sessions.KeyChange;
 import io.balsa.statemachine.state.sessions.KeyValue;
 import java.util.ArrayList;
@@ -235,7 +239,7 @@ final class SimpleTransactions {
     }
 
     /** The same of the real state. */
-    static String of(CoordinationState state) {
+    static String of(TestTables state) {
         SimpleTransactions same = new SimpleTransactions();
         for (KeyChange change : state.keyValues().table().from(new byte[0], true)) {
             KeyValue value = change.after();
@@ -249,19 +253,17 @@ final class SimpleTransactions {
                                 state.keyValues().versionOf(value)));
             }
         }
-        state.counters()
-                .all()
+        CounterInternals.all(state.counters())
                 .forEach(counter -> same.counters.put(
                         counter.getKey().name(), counter.getValue().value()));
-        state.locks().all().forEach(lock -> {
+        LockInternals.all(state.locks()).forEach(lock -> {
             Map<String, Long> tokens = new TreeMap<>();
             lock.holdings()
                     .forEach(holding ->
                             tokens.put(Held.holder(holding.session().id(), holding.holder()), holding.token()));
             same.locks.put(lock.name(), new Held(lock.mode(), tokens));
         });
-        state.services()
-                .all()
+        ServiceInternals.all(state.services())
                 .forEach(service -> same.services.put(
                         service.getInstance().getName() + "/"
                                 + service.getInstance().getId(),

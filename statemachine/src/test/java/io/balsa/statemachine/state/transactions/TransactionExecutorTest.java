@@ -1,10 +1,13 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.transactions;
 
 import static io.balsa.statemachine.TestResults.error;
 import static io.balsa.statemachine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.AddToCounter;

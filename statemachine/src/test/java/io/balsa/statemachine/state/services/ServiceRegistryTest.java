@@ -1,10 +1,14 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.services;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestResults.assertAllRefused;
 import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
@@ -265,7 +269,7 @@ class ServiceRegistryTest {
 
         long listed = small.services("shop").getServiceList().getIndex();
         assertThat(small.watches("shop", listed)).isNotDone();
-        assertThat(small.machine().state().history().size()).isEqualTo(2);
+        assertThat(small.tables().history().size()).isEqualTo(2);
     }
 
     @Test
@@ -281,7 +285,7 @@ class ServiceRegistryTest {
         mortal.closes();
 
         assertThat(answer(watch).getCompacted().getFirstAvailableIndex()).isEqualTo(small.lastIndex() + 1);
-        assertThat(small.machine().state().history().size()).isZero();
+        assertThat(small.tables().history().size()).isZero();
         assertThat(addresses(small.services("shop"))).isEmpty();
     }
 
@@ -293,7 +297,7 @@ class ServiceRegistryTest {
 
         for (int i = 0; i < 100; i++) {
             session.registers("shop", "a", "10.0.0." + i);
-            assertThat(small.machine().state().history().bytes()).isBetween(1L, 200L);
+            assertThat(small.tables().history().bytes()).isBetween(1L, 200L);
         }
     }
 
@@ -323,12 +327,12 @@ class ServiceRegistryTest {
 
         assertThat(answer(third).getError().getCode()).isEqualTo(Error.Code.LIMIT);
         first.completeExceptionally(new IllegalStateException("its time is over"));
-        assertThat(small.machine().parkedReadCount()).isEqualTo(1);
+        assertThat(small.parkedReadCount()).isEqualTo(1);
         assertThat(small.watches("shop", 0)).isNotDone();
 
         small.open("alice").registers("shop", "a", "10.0.0.1");
         assertThat(events(second)).hasSize(1);
-        assertThat(small.machine().parkedReadCount()).isZero();
+        assertThat(small.parkedReadCount()).isZero();
     }
 
     @Test
@@ -344,7 +348,7 @@ class ServiceRegistryTest {
                                 .toByteArray(),
                         cancelled);
 
-        assertThat(replica.machine().parkedReadCount()).isZero();
+        assertThat(replica.parkedReadCount()).isZero();
     }
 
     @Test

@@ -1,8 +1,13 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.RandomTransactions;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.ActionResult;
 import io.balsa.statemachine.proto.Error;
@@ -64,7 +69,7 @@ class TransactionsAgainstModelTest {
             assertThat(describe(result))
                     .as("%s", transact)
                     .isEqualTo(model.execute(transact, session.id(), replica.lastIndex()));
-            assertThat(SimpleTransactions.of(replica.machine().state())).isEqualTo(model.toString());
+            assertThat(SimpleTransactions.of(replica.tables())).isEqualTo(model.toString());
             result.getTransacted().getResultsList().forEach(done -> results.add(done.getResultCase()));
             impossible += result.getTransacted().getFailedAction() > 0 ? 1 : 0;
         }
@@ -142,10 +147,10 @@ class TransactionsAgainstModelTest {
         int refused = 0;
 
         for (int step = 0; step < STEPS; step++) {
-            String before = SimpleTransactions.of(replica.machine().state());
+            String before = SimpleTransactions.of(replica.tables());
             Result result = session.transacts(transactions.next(session));
             if (result.hasError() || result.getTransacted().getFailedAction() > 0) {
-                assertThat(SimpleTransactions.of(replica.machine().state())).isEqualTo(before);
+                assertThat(SimpleTransactions.of(replica.tables())).isEqualTo(before);
             }
             refused += result.getError().getCode() == Error.Code.LIMIT ? 1 : 0;
         }

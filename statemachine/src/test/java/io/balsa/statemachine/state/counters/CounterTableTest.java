@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.counters;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestResults.assertAllRefused;
@@ -7,6 +7,10 @@ import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.CounterKind;
 import io.balsa.statemachine.proto.CounterUpdated;
@@ -18,10 +22,11 @@ import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.UpdateCounter;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +92,7 @@ class CounterTableTest {
         assertThat(negative).isNotDone();
         alice.swaps("jobs", 0, Long.MIN_VALUE);
         assertThat(value(negative)).isEqualTo(Long.MIN_VALUE);
-        assertThat(replica.machine().parkedReadCount()).isZero();
+        assertThat(replica.parkedReadCount()).isZero();
     }
 
     @Test
@@ -102,7 +107,7 @@ class CounterTableTest {
 
         for (int i = 1; i <= waiters; i++) {
             alice.adds("jobs", -1, 0);
-            assertThat(replica.machine().parkedReadCount()).isEqualTo(waiters - i);
+            assertThat(replica.parkedReadCount()).isEqualTo(waiters - i);
         }
     }
 
@@ -161,16 +166,15 @@ class CounterTableTest {
     }
 
     private static void assertRefused(SnapshotCounter... counters) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        SnapshotCodec.Writer writer = new SnapshotCodec.Writer(bytes, FormatVersions.SNAPSHOT);
-        writer.write(SnapshotRecord.newBuilder()
+        List<SnapshotRecord> records = new ArrayList<>();
+        records.add(SnapshotRecord.newBuilder()
                 .setHead(SnapshotHead.newBuilder().setIndex(9))
                 .build());
         for (SnapshotCounter counter : counters) {
-            writer.write(SnapshotRecord.newBuilder().setCounter(counter).build());
+            records.add(SnapshotRecord.newBuilder().setCounter(counter).build());
         }
-        writer.finish();
-        assertThatThrownBy(() -> new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes.toByteArray())))
+        byte[] bytes = TestReplica.snapshotOf(records);
+        assertThatThrownBy(() -> new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("damaged");
     }

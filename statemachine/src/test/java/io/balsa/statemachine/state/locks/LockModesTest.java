@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import static io.balsa.statemachine.TestResults.assertAllRefused;
 import static io.balsa.statemachine.TestResults.error;
@@ -7,6 +7,8 @@ import static io.balsa.statemachine.TestResults.released;
 import static io.balsa.statemachine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.LockHolder;
 import io.balsa.statemachine.proto.LockMode;

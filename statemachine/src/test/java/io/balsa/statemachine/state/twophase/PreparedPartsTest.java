@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.twophase;
 
 import static io.balsa.statemachine.TestGroup.exists;
 import static io.balsa.statemachine.TestGroup.part;
@@ -10,6 +10,13 @@ import static io.balsa.statemachine.TestResults.assertAllRefused;
 import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.FormerState;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestGroup;
+import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.TestTables;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.AddToCounter;
 import io.balsa.statemachine.proto.Command;
@@ -23,7 +30,6 @@ import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.TransactionId;
 import io.balsa.statemachine.proto.UpdateCounter;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
-import io.balsa.statemachine.state.twophase.PartExecutor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -306,10 +312,10 @@ class PreparedPartsTest {
         CoordinationStateMachine machine = new CoordinationStateMachine();
         machine.restore(new ByteArrayInputStream(state.toByteArray()));
 
-        PartExecutor parts = machine.state().groupTransactions();
+        PartExecutor parts = new TestTables(machine).groupTransactions();
         assertThat(parts.group()).isEmpty();
         assertThat(parts.list().getPreparedList()).hasSize(1);
         assertThat(parts.list().getCommittedList()).hasSize(1);
-        assertThat(machine.state().keyValues().find("y")).isNotNull();
+        assertThat(new TestTables(machine).keyValues().find("y")).isNotNull();
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.sessions;
 
 import static io.balsa.statemachine.TestResults.assertAllRefused;
 import static io.balsa.statemachine.TestResults.error;
@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.raft.sessions.DuplicateTable;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.CompareAndSet;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.KeepAlive;
 import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.state.locks.LockInternals;
 import io.balsa.statemachine.state.tables.StateMachineLimits;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +46,7 @@ class SessionTableTest {
 
         // The retry has moved the deadline too.
         assertThat(replica.isOpen(first.getSessionOpened().getSession())).isTrue();
-        assertThat(replica.machine().state().sessions().size()).isEqualTo(1);
+        assertThat(replica.tables().sessions().size()).isEqualTo(1);
     }
 
     @Test
@@ -282,7 +287,7 @@ class SessionTableTest {
         assertThat(carol.cancels("orders").hasLockReleased()).isTrue();
         assertThat(bob.releases("orders", held).hasLockReleased()).isTrue();
         assertThat(bob.releases("invoices", other).hasLockReleased()).isTrue();
-        assertThat(small.machine().state().locks().all()).isEmpty();
+        assertThat(LockInternals.all(small.tables().locks())).isEmpty();
     }
 
     /** Opens a session whose results take more than 1,000 bytes. */
@@ -375,6 +380,6 @@ class SessionTableTest {
     }
 
     private DuplicateTable tableOf(TestSession session) {
-        return replica.machine().state().sessions().find(session.id()).results();
+        return replica.tables().sessions().find(session.id()).results();
     }
 }

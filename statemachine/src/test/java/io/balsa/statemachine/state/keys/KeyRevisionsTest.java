@@ -1,9 +1,12 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.keys;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.KeyEvent;
 import io.balsa.statemachine.proto.KeyEvents;

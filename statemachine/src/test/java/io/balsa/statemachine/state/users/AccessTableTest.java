@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.users;
 
 import static io.balsa.statemachine.TestReplica.query;
 import static io.balsa.statemachine.TestResults.error;
@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.raft.core.EntryType;
+import io.balsa.statemachine.Allocations;
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.FormerState;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.TestTables;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.access.Secrets;
 import io.balsa.statemachine.access.UserRights;
@@ -147,7 +154,7 @@ class AccessTableTest {
         addToken();
         TestReplica restored = replica.restored();
         assertThat(restored.snapshot()).isEqualTo(replica.snapshot());
-        assertThat(replica.snapshot()[11]).isEqualTo((byte) FormatVersions.SNAPSHOT_WITH_USERS);
+        assertThat(replica.snapshot()[11]).isEqualTo((byte) TestTables.SNAPSHOT_WITH_USERS);
         assertThat(restored.machine().accessRules().ofToken("secret"))
                 .hasValueSatisfying(rights -> assertThat(rights.user()).isEqualTo("shop"));
         assertThat(restored.machine().heapBytes()).isEqualTo(replica.machine().heapBytes());

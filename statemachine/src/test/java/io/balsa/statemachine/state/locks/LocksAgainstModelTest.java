@@ -1,10 +1,13 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.RandomWorkload;
+import io.balsa.statemachine.TestReplica;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Result;
@@ -40,7 +43,7 @@ class LocksAgainstModelTest {
             workload.step();
             LogEntry entry = replica.log().get(step);
             follow(entry, witness.apply(entry));
-            assertThat(SimpleLocks.all(replica.machine().state().locks()))
+            assertThat(SimpleLocks.all(replica.tables().locks()))
                     .as("after %s", entry)
                     .isEqualTo(model.all());
         }

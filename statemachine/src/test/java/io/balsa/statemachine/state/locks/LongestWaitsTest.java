@@ -1,7 +1,9 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.ListLocks;
 import io.balsa.statemachine.proto.LockState;
 import java.util.List;

@@ -1,10 +1,13 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.locks;
 
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestResults.error;
 import static io.balsa.statemachine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.LockHolder;
@@ -93,7 +96,7 @@ class LockQueriesTest {
 
         second.closes();
         first.closes();
-        assertThat(small.machine().state().locks().dataBytes()).isZero();
+        assertThat(small.tables().locks().dataBytes()).isZero();
         assertThat(token(third.asks(TestSession.shared("d").setData("12345")))).isPositive();
     }
 
@@ -189,7 +192,7 @@ class LockQueriesTest {
         bob.closes();
         assertThat(answer(last).getLockState().getHeld()).isFalse();
         assertThat(answer(last).getLockState().getVersion()).isZero();
-        assertThat(replica.machine().parkedReadCount()).isZero();
+        assertThat(replica.parkedReadCount()).isZero();
     }
 
     @Test

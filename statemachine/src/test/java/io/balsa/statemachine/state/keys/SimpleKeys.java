@@ -1,4 +1,4 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.keys;
 
 import io.balsa.statemachine.proto.KeyEvent;
 import java.nio.charset.StandardCharsets;

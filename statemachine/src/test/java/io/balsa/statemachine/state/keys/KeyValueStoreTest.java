@@ -1,10 +1,13 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.keys;
 
 import static io.balsa.statemachine.TestResults.assertAllRefused;
 import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.TestSession;
 import io.balsa.statemachine.proto.CompareAndSet;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Mismatch;

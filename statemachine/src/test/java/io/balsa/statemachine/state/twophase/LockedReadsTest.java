@@ -1,17 +1,17 @@
-package io.balsa.statemachine;
+package io.balsa.statemachine.state.twophase;
 
 import static io.balsa.statemachine.TestGroup.puts;
 import static io.balsa.statemachine.TestReplica.answer;
 import static io.balsa.statemachine.TestReplica.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.TestGroup;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.TransactionId;
-import io.balsa.statemachine.state.twophase.CommittedParts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;

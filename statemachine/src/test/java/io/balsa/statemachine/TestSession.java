@@ -261,7 +261,7 @@ public final class TestSession {
                         .setLifetime(lifetime)));
     }
 
-    /** @param limit 0 for all keys with the prefix */
+    /** Deletes keys by prefix. A limit of 0 stands for all of them. */
     public Result deletesAll(String prefix, int limit) {
         return send(next().setVersion(FormatVersions.WITH_TRANSACTIONS)
                 .setDeleteKeys(DeleteKeys.newBuilder().setPrefix(prefix).setLimit(limit)));

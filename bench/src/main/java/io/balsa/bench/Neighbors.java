@@ -11,7 +11,6 @@ final class Neighbors implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final int inFlight;
     private final byte[] value;
-    private final int perSecond;
 
     private volatile boolean isClosed;
 
@@ -21,11 +20,9 @@ final class Neighbors implements AutoCloseable {
     private long beganNanos;
     private long lastPutNanos;
 
-    /** @param perSecond the puts of each client; 0 for as many as it can */
-    Neighbors(int inFlight, int valueBytes, int perSecond) {
+    Neighbors(int inFlight, int valueBytes) {
         this.inFlight = inFlight;
         this.value = new byte[valueBytes];
-        this.perSecond = perSecond;
         ThreadLocalRandom.current().nextBytes(value);
     }
 
@@ -43,11 +40,7 @@ final class Neighbors implements AutoCloseable {
 
     private void write(ValueWriter client, String prefix) {
         Semaphore window = new Semaphore(inFlight);
-        Pace pace = perSecond > 0 ? new Pace(perSecond) : null;
         for (long i = 0; ; i++) {
-            if (pace != null) {
-                pace.awaitNext();
-            }
             window.acquireUninterruptibly();
             if (isClosed) {
                 return;

@@ -60,10 +60,6 @@ public class NeighborsBenchmark extends OwnJvmBenchmark {
     @Param("0")
     public int megabits;
 
-    /** The share of that bandwidth at which each neighbor writes; 0 for as fast as it can. */
-    @Param("0")
-    public int linkPercent;
-
     /** Added between the servers only. */
     @Param("0")
     public int roundTripMillis;
@@ -83,7 +79,7 @@ public class NeighborsBenchmark extends OwnJvmBenchmark {
         LockService servers = closeLater(backend.serve(newDirectory(), links));
         quiet = closeLater(ValueWriter.connect(backend, servers));
         warmUp();
-        load = new Neighbors(inFlight, valueBytes, (int) (megabits * 1e6 / 8 * linkPercent / 100 / valueBytes));
+        load = new Neighbors(inFlight, valueBytes);
         for (int i = 0; i < neighbors; i++) {
             load.add(closeLater(ValueWriter.connect(backend, servers)));
         }

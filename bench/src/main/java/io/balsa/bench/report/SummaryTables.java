@@ -60,7 +60,7 @@ final class SummaryTables {
     /** Rates and durations get separate tables, so that each heading holds for all its rows. */
     private static Table table(Figures figures, Subject subject, boolean isDetailed, boolean ofDurations) {
         List<String> headings =
-                new ArrayList<>(List.of(subject.title() + (ofDurations ? ", latency" : ", per second")));
+                new ArrayList<>(List.of(subject.title() + (ofDurations ? ", time per operation" : ", per second")));
         subject.columns().forEach(column -> headings.add(Tables.title(column)));
         headings.add("Balsa vs. the best other");
         List<List<String>> lines = new ArrayList<>(List.of(headings));

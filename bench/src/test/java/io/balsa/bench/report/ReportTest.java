@@ -184,7 +184,7 @@ class ReportTest {
         figures.cell("Raft read", "balsa").put(Figures.SCORE, 1, 40, "ms/op");
 
         assertThat(SummaryTables.plain(figures))
-                .containsSubsequence("library, per second", "Raft commit", "library, latency", "Raft read")
+                .containsSubsequence("library, per second", "Raft commit", "library, time per operation", "Raft read")
                 .containsOnlyOnce("Raft commit")
                 .containsOnlyOnce("Raft read");
     }

@@ -77,9 +77,11 @@ class KubernetesManifestsTest {
         try (Stream<Path> folders = Files.list(Repository.file("deploy/kubernetes/components"))) {
             List<String> all =
                     folders.map(path -> path.getFileName().toString()).sorted().toList();
-            return IntStream.range(0, 1 << all.size()).mapToObj(bits -> all.stream()
-                    .filter(name -> (bits & (1 << all.indexOf(name))) != 0)
-                    .toList());
+            return IntStream.range(0, 1 << all.size())
+                    .mapToObj(bits -> all.stream()
+                            .filter(name -> (bits & (1 << all.indexOf(name))) != 0)
+                            .toList())
+                    .filter(names -> names.contains("tls") || !names.contains("cert-manager"));
         }
     }
 
@@ -101,12 +103,39 @@ class KubernetesManifestsTest {
         assertThat(node.clientAddress()).isEqualTo("balsa-1.balsa.team.svc");
         assertThat(node.join()).isEqualTo(!isStopped);
         assertThat(node.tls().isPresent()).isEqualTo(components.contains("tls"));
+        assertMountsItsCertificate(objects, pod(objects), components);
         if (components.contains("backup")) {
             Object job = at(objects, "CronJob/balsa-backup", "spec", "jobTemplate", "spec", "template", "spec");
             assertThat(environment(objects, job).containsKey("BALSA_TLS_KEY")).isEqualTo(components.contains("tls"));
+            assertMountsItsCertificate(objects, job, components);
             assertThat(at(objects, "Deployment/balsa-backups", "spec", "replicas"))
                     .isEqualTo(isStopped ? 1 : 0);
         }
+    }
+
+    private static void assertMountsItsCertificate(Map<String, Object> objects, Object pod, List<String> components) {
+        if (!components.contains("tls")) {
+            return;
+        }
+        Map<?, ?> secret = (Map<?, ?>) at(named(at(pod, "volumes"), "tls"), "secret");
+        assertThat(secret.get("secretName")).isEqualTo("balsa-tls");
+        if (!components.contains("cert-manager")) {
+            assertThat(secret.get("items")).isNull();
+            return;
+        }
+        Map<Object, Object> keys = new TreeMap<>();
+        for (Object item : (List<?>) at(secret, "items")) {
+            keys.put("/etc/balsa-tls/" + at(item, "path"), at(item, "key"));
+        }
+        assertThat(Stream.of("BALSA_TLS_CERTIFICATE", "BALSA_TLS_KEY", "BALSA_TLS_AUTHORITY")
+                        .map(environment(objects, pod)::get)
+                        .map(keys::get))
+                .containsExactly("tls.crt", "tls.key", "ca.crt");
+    }
+
+    @Test
+    void certManagerWithoutTlsIsRejected() throws IOException {
+        assertThat(submit(build(List.of("cert-manager"))).output()).contains("secretName: Required value");
     }
 
     @ParameterizedTest

@@ -12,6 +12,8 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** One session of ZooKeeper's own client. A key is a node below the root. */
 record ZooKeeperWriter(ZooKeeper client) implements ValueWriter {
+    private static final int MAX_ATTEMPTS = 60;
+
     static ZooKeeperWriter connect(String address, Duration sessionTimeout) throws IOException {
         return new ZooKeeperWriter(new ZooKeeper(address, (int) sessionTimeout.toMillis(), event -> {}));
     }
@@ -64,13 +66,22 @@ record ZooKeeperWriter(ZooKeeper client) implements ValueWriter {
         if (client.getSessionTimeout() != ttl.toMillis()) {
             throw new IllegalStateException("the session lasts " + client.getSessionTimeout() + " ms, not " + ttl);
         }
-        return () -> {
+        return () -> exists(path);
+    }
+
+    /** A disconnected client learns only at its next connection whether the session has expired. */
+    private boolean exists(String path) throws KeeperException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
             try {
                 return client.exists(path, false) != null;
             } catch (KeeperException.SessionExpiredException e) {
                 return false;
+            } catch (KeeperException.ConnectionLossException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
             }
-        };
+        }
     }
 
     @Override

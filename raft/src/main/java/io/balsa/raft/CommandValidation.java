@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * their order. Thread-safe.
  */
 final class CommandValidation implements RaftService, Task, AutoCloseable {
-    private static final Log LOG = Log.of(CommandValidation.class);
     private static final long CLOSE_MILLIS = 30_000;
     private static final ClientResponse CLOSED = new ClientResponse.Unavailable("the node was closed");
 
@@ -41,6 +40,7 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
 
     private record Probe(byte[] payload, long leaderNanos) {}
 
+    private final Log logger = Log.ofReplica(CommandValidation.class);
     private final RaftService node;
     private final Consumer<byte[]> validator;
     private final RaftOptions options;
@@ -76,7 +76,7 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     static CommandValidation before(
             RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
         CommandValidation validation = new CommandValidation(node, validator, options, slot, probes);
-        slot.start(validation, failure -> LOG.error("commands can't be validated any more", failure));
+        slot.start(validation, failure -> validation.logger.error("commands can't be validated any more", failure));
         probes.attach((payload, leaderNanos) -> {
             validation.nextProbe.set(new Probe(payload, leaderNanos));
             slot.signal();

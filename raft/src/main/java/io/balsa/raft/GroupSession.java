@@ -15,8 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The commands and reads of one member or client, and what it has seen by them. Thread-safe. */
 final class GroupSession {
-    private static final Log LOG = Log.of(GroupSession.class);
-
+    private final Log logger = Log.ofReplica(GroupSession.class);
     private final GroupProposer proposer;
     private final RaftClient reads;
     /** The highest index whose effect the application has seen. */
@@ -72,7 +71,7 @@ final class GroupSession {
     /** Rejects later commands, and waits for the earlier ones. */
     void drain(String reason, Duration timeout) {
         if (!Uninterrupted.await(beginDrain(reason), Durations.toNanos(timeout))) {
-            LOG.warn("{} with commands that have not completed within {} ms; they fail", reason, timeout.toMillis());
+            logger.warn("{} with commands that have not completed within {} ms; they fail", reason, timeout.toMillis());
         }
     }
 }

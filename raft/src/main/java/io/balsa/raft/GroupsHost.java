@@ -400,13 +400,13 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             Optional<TriedSetup> trial = Optional.ofNullable(tried.remove(group));
             Optional<Replica<?>> loaded = trial.flatMap(TriedSetup::loaded);
             if (loaded.isPresent() && !trial.get().order().isFor(entry.get())) {
-                TriedSetup.discard(loaded.get());
+                TriedSetup.discard(group, loaded.get());
                 loaded = Optional.empty();
             }
             GroupSetup setup = trial.filter(last -> last.fits(entry.get()))
                     .map(TriedSetup::setup)
                     .orElseGet(() -> setUp(group, entry.get().incarnation()));
-            Replica<?> replica = loaded.orElseGet(() -> setup.newReplica.apply(directoryOf(group)));
+            Replica<?> replica = loaded.orElseGet(() -> newReplica(setup, directoryOf(group)));
             start(group, replica, setup.options, setup.onStart);
         } catch (RuntimeException | LinkageError | AssertionError failure) {
             if (!isClosed
@@ -422,6 +422,10 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                         failure);
             }
         }
+    }
+
+    private static Replica<?> newReplica(GroupSetup setup, Optional<Path> directory) {
+        return Log.inGroup(setup.name(), () -> setup.newReplica.apply(directory));
     }
 
     private GroupSetup setUp(String group, Incarnation incarnation) {
@@ -476,12 +480,12 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             // The application has one object per process, so the restored replica starts with the next process.
             return () -> {};
         }
-        Replica<?> replica = UsedStates.start(setup.newReplica.apply(Optional.of(directory)), unused -> unused);
+        Replica<?> replica = UsedStates.start(newReplica(setup, Optional.of(directory)), unused -> unused);
         return () -> {
             try {
                 load(group, order.wanted().initial().voters().get(0), directory, replica);
             } catch (RuntimeException | Error failure) {
-                TriedSetup.discard(replica);
+                TriedSetup.discard(group, replica);
                 throw failure;
             }
             if (replica.store().isEmpty()) {
@@ -494,7 +498,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     public void discardTrial(String group, Restore order) {
         TriedSetup trial = tried.get(group);
         if (trial != null && trial.order().equals(order) && tried.remove(group, trial)) {
-            trial.loaded().ifPresent(TriedSetup::discard);
+            trial.loaded().ifPresent(loaded -> TriedSetup.discard(group, loaded));
         }
     }
 
@@ -517,7 +521,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
 
     <M> RaftGroup<M> start(String group, Supplier<Replica<M>> newReplica) {
         checkName(group);
-        return Uninterrupted.call(() -> start(group, newReplica.get(), UnaryOperator.identity(), started -> {}));
+        return Uninterrupted.call(
+                () -> start(group, Log.inGroup(group, newReplica), UnaryOperator.identity(), started -> {}));
     }
 
     private <M> RaftGroup<M> start(
@@ -542,7 +547,9 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             }
             CatalogEntry entry = driver.catalog.replicaOrListed(group);
             driver.restores.ifPresent(restores -> restores.prepare(group, entry));
-            return UsedStates.start(newReplica, replica -> start(group, entry, replica, own, member, onStart));
+            return UsedStates.start(
+                    newReplica,
+                    replica -> Log.inGroup(group, () -> start(group, entry, replica, own, member, onStart)));
         } finally {
             if (!member.start.isDone()) {
                 end(group, member);
@@ -618,7 +625,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                         node::members,
                         Restore.isRebuilt(entry.incarnation())),
                 () -> end(group, member));
-        onStart.accept(started);
+        // The application may start a node of its own there.
+        Log.runInGroup("", () -> onStart.accept(started));
         if (entry.incarnation().keepsReplaced()) {
             driver.replaced.ifPresent(kept -> assembly.whenServed(() -> kept.markServed(group)));
             if (replica.machine() instanceof DiskMachine<?> disk) {
@@ -746,7 +754,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     }
 
     private void end(String group, Member member) {
-        RaftGroup.closeUninterrupted(member.parts::close);
+        RaftGroup.closeUninterrupted(() -> Log.runInGroup(group, member.parts::close));
         // Only now may the group start again: until here its directory was locked.
         groups.remove(group, member);
     }

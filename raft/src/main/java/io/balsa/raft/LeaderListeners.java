@@ -23,11 +23,10 @@ import java.util.function.Consumer;
 
 /** Tells an application which member leads, and who the members are. It calls the listeners on the executor, one at a time and in order. */
 final class LeaderListeners implements RoleListener {
-    private static final Log LOG = Log.of(LeaderListeners.class);
-
     /** Short, since the listeners may need the thread that closes, or a lock that it holds. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+    private final Log logger = Log.ofReplica(LeaderListeners.class);
     private final NodeId self;
     private volatile boolean hasListeners;
     private volatile boolean hasLeadershipListeners;
@@ -199,7 +198,7 @@ final class LeaderListeners implements RoleListener {
         }
         Duration rest = timeout.minusNanos(SystemClock.INSTANCE.nanoTime() - closingNanos);
         if (!await(whenRun(this::updateLeadership), rest)) {
-            LOG.warn(
+            logger.warn(
                     "node {} closes before its leadership listeners have stopped, so their work may overlap that of the next leader."
                             + " Make them return sooner, or raise requestTimeout ({} ms); don't call close() on their executor, or with a lock that they need",
                     self,
@@ -324,7 +323,7 @@ final class LeaderListeners implements RoleListener {
             call.run();
         } catch (Throwable failure) {
             // The other listeners must be called even after an error, such as a failed assertion.
-            LOG.warn("a listener of node {} failed; the leader is {}", self, leader, failure);
+            logger.warn("a listener of node {} failed; the leader is {}", self, leader, failure);
         }
     }
 }

@@ -16,11 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * shows their commands to a member of an earlier version. Thread-safe.
  */
 final class SessionSupport {
-    private static final Log LOG = Log.of(SessionSupport.class);
-
     /** A member that has just started may learn of a leader a moment before it hears from the other members. */
     private static final long GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final Log logger = Log.ofReplica(SessionSupport.class);
     private final GroupSessions sessions;
     private final RaftNode node;
     private final NettyGroupTransports transports;
@@ -50,7 +49,7 @@ final class SessionSupport {
             return new ClientResponse.Unavailable("it has not heard from " + unable + " yet");
         }
         if (!hasWarned.getAndSet(true)) {
-            LOG.warn(
+            logger.warn(
                     "node {}: commands are not retried, and may be reordered in a failover, because the members {} run an earlier version of"
                             + " Balsa or have never been reached. Start them with this version, or remove them",
                     node.id(),

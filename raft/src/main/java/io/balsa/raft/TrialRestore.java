@@ -15,8 +15,6 @@ import java.util.List;
  * state: it then overwrites the data with the same values. Large states get none, since the objects take several times the memory of their bytes.
  */
 final class TrialRestore {
-    private static final Log LOG = Log.of(TrialRestore.class);
-
     /** Up to this size, a snapshot may be no more than the headers of an empty state. */
     private static final int MAX_EMPTY_BYTES = 64;
 
@@ -29,6 +27,7 @@ final class TrialRestore {
      */
     private static final List<Long> TICK_MILLIS = List.of(0L, 2L, 20L);
 
+    private final Log logger = Log.ofReplica(TrialRestore.class);
     private final ReplicatedStateMachine<?> machine;
     private volatile boolean isDue = true;
     private boolean hasWarned;
@@ -76,9 +75,9 @@ final class TrialRestore {
                 isDue = machine.index() == 0;
             } else if (!hasWarned) {
                 hasWarned = true;
-                LOG.warn(
+                logger.warn(
                         "a new {} already has the data of the live one, so its readState is not tested. If they share a store, let the"
-                                + " supplier of the state create a new one at each call",
+                                + " supplier of the state create a new, empty store at each call",
                         other.getClass().getName());
             }
         } catch (IOException | RuntimeException | Error failure) {
@@ -96,9 +95,10 @@ final class TrialRestore {
     /** A store that is tiny or only partly shared is not detected before the trial. */
     private void warnIfChanged(byte[] before) {
         if (machine.index() > 0 && hasChanged(before)) {
-            LOG.warn(
+            logger.warn(
                     "the live {} writes other bytes after a trial of readState on a new object, at index {}. If they share a store, its data is"
-                            + " wrong now: let the supplier of the state create a new store at each call, and check the data."
+                            + " wrong now: let the supplier of the state create a new, empty store at each call,"
+                            + " and check the data."
                             + " Ignore this if the state writes the time in seconds",
                     machine.state().getClass().getName(),
                     machine.index());

@@ -12,7 +12,6 @@ import java.util.Optional;
  * @param loaded a state in memory that has the restored data
  */
 record TriedSetup(Restore order, GroupSetup setup, Optional<Replica<?>> loaded) {
-    private static final Log LOG = Log.of(TriedSetup.class);
 
     /** Whether a replica can start with this setup. The one that the trial has stopped needs an empty state. */
     boolean fits(CatalogEntry entry) {
@@ -22,12 +21,13 @@ record TriedSetup(Restore order, GroupSetup setup, Optional<Replica<?>> loaded) 
     }
 
     /** Closes a state in memory that no replica will use, if it is {@link AutoCloseable}. The application has no other chance to. */
-    static void discard(Replica<?> replica) {
+    static void discard(String group, Replica<?> replica) {
         if (replica.store().isEmpty() && replica.state().get() instanceof AutoCloseable state) {
             try {
                 state.close();
             } catch (Exception failure) {
-                LOG.warn("the state of a restore's trial has failed to close", failure);
+                Log.ofGroup(TriedSetup.class, group)
+                        .warn("the state of a restore's trial has failed to close", failure);
             }
         }
     }

@@ -4,7 +4,9 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.balsa.testrules.PackageOrder.layered;
@@ -19,6 +21,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.balsa.raft.logging.Log;
 import java.util.Set;
 
 /** The packages of this module, and which of them may use which. See ARCHITECTURE.md. */
@@ -102,6 +105,16 @@ class ArchitectureTest {
             .callMethod(Math.class, "random")
             .orShould()
             .callMethod(System.class, "identityHashCode", Object.class);
+
+    /** {@code HostBounds} serves all groups, and {@code Rivals} names its group itself. */
+    @ArchTest
+    static final ArchRule THE_LINES_OF_A_REPLICA_NAME_ITS_GROUP = fields().that()
+            .haveRawType(Log.class)
+            .and()
+            .areDeclaredInClassesThat(resideInAPackage(NODE + "..").and(not(nameMatching(".*[.](HostBounds|Rivals)"))))
+            .should()
+            .notBeStatic()
+            .because("only Log.ofReplica knows the group on a host of many");
 
     @ArchTest
     static final ArchRule PORT_KNOWS_ONLY_CORE = ours(PORT, CORE, PORT);

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  * Each source of findings needs an instance of its own. Not thread-safe.
  */
 public final class FindingLog {
-    private static final Log LOG = Log.of(FindingLog.class);
     private static final List<Duration> BACKOFFS =
             List.of(Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofHours(1));
 
@@ -65,14 +64,14 @@ public final class FindingLog {
 
     /** A log for a member of a group, whose name is empty unless the process has many. */
     public FindingLog(String group) {
-        this((isWarning, line) -> {
-            String prefix = group.isEmpty() ? "" : "group '" + group + "': ";
+        Log logger = Log.ofGroup(FindingLog.class, group);
+        this.sink = (isWarning, line) -> {
             if (isWarning) {
-                LOG.warn("{}{}", prefix, line);
+                logger.warn("{}", line);
             } else {
-                LOG.info("{}{}", prefix, line);
+                logger.info("{}", line);
             }
-        });
+        };
     }
 
     public FindingLog(Sink sink) {

@@ -1,7 +1,9 @@
 package io.balsa.raft.logging;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -34,15 +36,56 @@ public final class Log {
         ERROR
     }
 
+    /** Set only during {@link #inGroup}. */
+    private static final ThreadLocal<String> GROUP = new ThreadLocal<>();
+
     private final Logger logger;
+    private final String prefix;
 
     public Log(Logger logger) {
+        this(logger, "");
+    }
+
+    private Log(Logger logger, String prefix) {
         this.logger = logger;
+        this.prefix = prefix;
     }
 
     /** The logger with the name of a class. */
     public static Log of(Class<?> type) {
         return new Log(LoggerFactory.getILoggerFactory().getLogger(type.getName()));
+    }
+
+    /**
+     * The logger for a component of one replica, which keeps it in an instance field. If it is created {@linkplain
+     * #inGroup in a group}, its lines begin with that group's name, on whichever thread they are logged.
+     */
+    public static Log ofReplica(Class<?> type) {
+        return ofGroup(type, Objects.requireNonNullElse(GROUP.get(), ""));
+    }
+
+    /** A logger whose lines begin with the name of a group, which is empty for the only group of a process. */
+    public static Log ofGroup(Class<?> type, String group) {
+        return new Log(of(type).logger, group.isEmpty() ? "" : "group '" + group + "': ");
+    }
+
+    /** Runs code that creates or closes the components of one replica among many; see {@link #ofReplica}. */
+    public static <T> T inGroup(String group, Supplier<T> action) {
+        String outer = GROUP.get();
+        GROUP.set(group);
+        try {
+            return action.get();
+        } finally {
+            GROUP.set(outer);
+        }
+    }
+
+    /** Like {@link #inGroup(String, Supplier)}, without a result. */
+    public static void runInGroup(String group, Runnable action) {
+        inGroup(group, () -> {
+            action.run();
+            return null;
+        });
     }
 
     /** The queue that all loggers share. */
@@ -88,7 +131,7 @@ public final class Log {
         try {
             // On this thread, since the arguments may change later.
             FormattingTuple formatted = MessageFormatter.arrayFormat(format, arguments);
-            String message = String.valueOf(formatted.getMessage());
+            String message = prefix.concat(String.valueOf(formatted.getMessage()));
             if (Boolean.getBoolean(DIRECT)) {
                 append(level, message, formatted.getThrowable());
             } else {

@@ -31,8 +31,6 @@ import java.util.stream.Stream;
  * asks the core for transfers and drops messages, so it can't break safety. Used by the driver only, unless a method says otherwise.
  */
 final class DriverHealth {
-    private static final Log LOG = Log.of(DriverHealth.class);
-
     /** How often the followers are asked while an administrator's request waits for them. */
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -47,6 +45,7 @@ final class DriverHealth {
 
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(16);
 
+    private final Log logger = Log.ofReplica(DriverHealth.class);
     private final NodeId self;
     private final RaftCore core;
     private final Transport transport;
@@ -253,7 +252,7 @@ final class DriverHealth {
     }
 
     private void resign(NodeId successor) {
-        LOG.warn(
+        logger.warn(
                 "node {} hands the leadership to node {}: {}",
                 self,
                 successor,

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Transfers the leadership of a node that is about to close, so that the others need not wait for an election timeout. */
 final class Handover {
-    private static final Log LOG = Log.of(Handover.class);
 
     private Handover() {}
 
@@ -24,6 +23,7 @@ final class Handover {
      * @param node which leads
      */
     static void run(NodeId id, RaftService node, Clock clock, Duration timeout) {
+        Log logger = Log.ofReplica(Handover.class);
         long endNanos = clock.nanoTime() + timeout.toNanos();
         ClientResponse response;
         try {
@@ -32,12 +32,13 @@ final class Handover {
                         .get(Math.max(0, endNanos - clock.nanoTime()), TimeUnit.NANOSECONDS);
             } while (response instanceof ClientResponse.TransferTimedOut);
             if (response instanceof ClientResponse.Done) {
-                LOG.info("node {} closes; another node leads now", id);
+                logger.info("node {} closes; another node leads now", id);
             } else {
-                LOG.info("node {} closes; it can't tell that another node has taken over: {}", id, reasonOf(response));
+                logger.info(
+                        "node {} closes; it can't tell that another node has taken over: {}", id, reasonOf(response));
             }
         } catch (TimeoutException | ExecutionException late) {
-            LOG.info("node {} closes; no other node has taken over within {} ms", id, timeout.toMillis());
+            logger.info("node {} closes; no other node has taken over within {} ms", id, timeout.toMillis());
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }

@@ -12,14 +12,13 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Whether a node is new, running or stopped, and why it stopped. Tells the application when the node ends. Thread-safe. */
 final class NodeLife {
-    private static final Log LOG = Log.of(NodeLife.class);
-
     private enum Stage {
         NEW,
         RUNNING,
         STOPPED
     }
 
+    private final Log logger = Log.ofReplica(NodeLife.class);
     private final NodeId id;
     private final Executor executor;
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
@@ -91,7 +90,7 @@ final class NodeLife {
             return true;
         }
         if (haltCause.get() != cause) {
-            LOG.warn("node {}: another failure while it stops", id, cause);
+            logger.warn("node {}: another failure while it stops", id, cause);
         }
         return false;
     }
@@ -139,7 +138,7 @@ final class NodeLife {
             executor.execute(completion);
         } catch (RejectedExecutionException | OutOfMemoryError | InternalError rejected) {
             try {
-                LOG.warn("node {}: the executor takes no tasks ({}); completing here", id, rejected.toString());
+                logger.warn("node {}: the executor takes no tasks ({}); completing here", id, rejected.toString());
             } finally {
                 completion.run();
             }

@@ -176,8 +176,8 @@ final class NodeMachinery {
                         this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
         health = new NodeHealth(parts, driver, admission, hosting.groupName());
-        MissingMembers missing =
-                new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
+        MissingMembers missing = new MissingMembers(
+                node.id, node.transport, membership, driver::observed, node.memberCommands, groupName());
         readiness = new Readiness(
                 node.id,
                 node.clock,

@@ -75,12 +75,12 @@ import java.util.function.UnaryOperator;
  * {@link #read} and {@link #halted} are completed on the executor of the builder, which also calls role listeners.
  */
 public final class RaftNode implements RaftService, AutoCloseable {
-    private static final Log LOG = Log.of(RaftNode.class);
     private static final long JOIN_MILLIS = 5_000;
 
     /** Longer, since the application closes the resources of its state once the node is closed. */
     private static final long HOSTED_JOIN_MILLIS = 30_000;
 
+    private final Log logger = Log.ofReplica(RaftNode.class);
     private final NodeDescription description;
     private final NodeId id;
     private final NodeLife life;
@@ -147,7 +147,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
             close();
             throw failure;
         }
-        LOG.info("node {} of {} starts, members {}", id, description.clusterId, members());
+        logger.info("node {} of {} starts, members {}", id, description.clusterId, members());
         if (!membership.waitsForFormerMembers()) {
             ListCheck.describe(
                             id,
@@ -156,7 +156,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
                             members(),
                             membership.missingFounders().isEmpty(),
                             description.memberCommands)
-                    .ifPresent(difference -> LOG.warn("{}", difference));
+                    .ifPresent(difference -> logger.warn("{}", difference));
         }
     }
 
@@ -545,12 +545,12 @@ public final class RaftNode implements RaftService, AutoCloseable {
             if (ended && isIdle) {
                 closeStorage();
             } else if (ended) {
-                LOG.warn("node {}: its storage stays open until a function of readShared returns", id);
+                logger.warn("node {}: its storage stays open until a function of readShared returns", id);
                 callerReads.whenIdle(this::closeStorage);
             } else {
                 driver.hardStates().abandon();
                 // Closing a file under a thread that still writes to it could do more harm than leaving it open.
-                LOG.warn("node {}: a thread does not end; its storage is left open", id);
+                logger.warn("node {}: a thread does not end; its storage is left open", id);
             }
         }
         life.tellEnd();
@@ -587,7 +587,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         } finally {
             try {
                 closeQuietly("transport", description.transport);
-                LOG.error("node {} halts: {}", id, HaltReason.of(cause), cause);
+                logger.error("node {} halts: {}", id, HaltReason.of(cause), cause);
             } finally {
                 life.tellEnd();
             }
@@ -608,12 +608,13 @@ public final class RaftNode implements RaftService, AutoCloseable {
         try {
             resource.close();
         } catch (Exception failure) {
-            LOG.warn("node {}: closing the {} failed", id, what, failure);
+            logger.warn("node {}: closing the {} failed", id, what, failure);
         }
     }
 
     /** Collects the parts and options of a node. */
     public static final class Builder {
+        private final Log logger = Log.ofReplica(RaftNode.class);
         private final NodeDescription description;
 
         private Builder(NodeId id) {
@@ -809,7 +810,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
             } catch (RuntimeException | Error failure) {
                 copy.closeParts(failure);
                 if (HaltReason.isFullHeap(failure)) {
-                    LOG.error("node {} can't start: {}", copy.id, HaltReason.of(failure));
+                    logger.error("node {} can't start: {}", copy.id, HaltReason.of(failure));
                 }
                 throw failure;
             }

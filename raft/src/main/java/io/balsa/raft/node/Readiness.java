@@ -19,8 +19,6 @@ import java.util.function.Supplier;
 
 /** Waits until a node can serve a strong read. See {@link RaftNode#awaitReady}. Thread-safe. */
 final class Readiness {
-    private static final Log LOG = Log.of(Readiness.class);
-
     /** How often a waiting thread checks whether the node has ended, or tries again. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -32,6 +30,7 @@ final class Readiness {
 
     private static final long LONGEST_SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Log logger = Log.ofReplica(Readiness.class);
     private final NodeId id;
     private final Clock clock;
     private final NodeLife life;
@@ -79,7 +78,7 @@ final class Readiness {
                 }
                 if (waitedNanos >= nextWordNanos) {
                     nextWordNanos += Math.min(nextWordNanos, LONGEST_SILENCE_NANOS);
-                    LOG.info("node {} is not ready yet: {}", id, obstacles.get());
+                    logger.info("node {} is not ready yet: {}", id, obstacles.get());
                 }
                 TimeUnit.NANOSECONDS.sleep(Math.min(LOOK_NANOS, timeoutNanos - waitedNanos));
             }

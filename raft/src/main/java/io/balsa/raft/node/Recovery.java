@@ -15,8 +15,6 @@ import java.util.Optional;
 
 /** Restores the state machine from snapshot and log when a server starts, wherever the last run was interrupted. */
 final class Recovery {
-    private static final Log LOG = Log.of(Recovery.class);
-
     private static final String WAY_OUT =
             "; nothing on this disk can replace it. If the data came from a backup or a copy, restore that again. If most other"
                     + " members have their data, they have what is missing: ";
@@ -24,6 +22,7 @@ final class Recovery {
     /** A message names at most this many damaged snapshots, the newest. */
     private static final int MAX_NAMED = 3;
 
+    private final Log logger = Log.ofReplica(Recovery.class);
     private final SnapshotStorage snapshots;
     private final LogStorage log;
     private final StateMachine stateMachine;
@@ -92,7 +91,7 @@ final class Recovery {
         SnapshotDescription description = latest.get();
         while (isReplaceable(description) && !isWhole(description)) {
             Optional<SnapshotDescription> older = olderThatTheLogGoesOnFrom(description);
-            LOG.warn(
+            logger.warn(
                     "Going back to {} and the log",
                     older.map(instead -> "the snapshot at index "
                                     + instead.metadata().index())
@@ -156,7 +155,7 @@ final class Recovery {
             }
             return true;
         } catch (IOException damage) {
-            LOG.warn(
+            logger.warn(
                     "The snapshot at index {} can't be used: {}",
                     description.metadata().index(),
                     damage.getMessage());

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Tells a listener of role changes, in order, and logs new leaders. It runs on the application's executor, so a slow listener delays no node. */
 final class RoleAnnouncer {
-    private static final Log LOG = Log.of(RoleAnnouncer.class);
     private static final int MAX_WAITING = 64;
 
+    private final Log logger = Log.ofReplica(RoleAnnouncer.class);
     private final NodeId self;
     private final RoleListener listener;
     private final Executor executor;
@@ -52,7 +52,8 @@ final class RoleAnnouncer {
         } catch (RejectedExecutionException rejected) {
             // The next change tries again, and announces this one too.
             endAnnouncing();
-            LOG.warn("node {}: the executor takes no task, so its listener hears of {} later or never", self, change);
+            logger.warn(
+                    "node {}: the executor takes no task, so its listener hears of {} later or never", self, change);
         }
     }
 
@@ -63,7 +64,7 @@ final class RoleAnnouncer {
             loggedLeader = change.leader();
             loggedTerm = change.term();
             leaderChanges.incrementAndGet();
-            LOG.info("node {}: {} leads term {}", self, change.leader().get(), change.term());
+            logger.info("node {}: {} leads term {}", self, change.leader().get(), change.term());
         }
     }
 
@@ -98,7 +99,7 @@ final class RoleAnnouncer {
             listener.onRoleChange(change);
         } catch (Throwable failure) {
             // An Error, such as a failed assertion, must not end the announcements either.
-            LOG.warn("node {}: a role listener failed on {}", self, change, failure);
+            logger.warn("node {}: a role listener failed on {}", self, change, failure);
         }
     }
 }

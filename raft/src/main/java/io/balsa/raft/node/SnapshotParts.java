@@ -25,8 +25,6 @@ import java.util.concurrent.TimeUnit;
  * without a request for it. Runs in the turns of {@link SnapshotTransfer}, within the same limit of bytes a second.
  */
 final class SnapshotParts {
-    private static final Log LOG = Log.of(SnapshotParts.class);
-
     /** Each open snapshot may be one that the node would delete otherwise. */
     static final int MAX_OPEN = 4;
 
@@ -41,6 +39,7 @@ final class SnapshotParts {
     /** {@link SnapshotWriter} rests for 10 s after a failure. So a request that waited for longer has seen a failed attempt of its own. */
     static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(12);
 
+    private final Log logger = Log.ofReplica(SnapshotParts.class);
     private final SnapshotStorage storage;
     private final Clock clock;
     private final int partBytes;
@@ -231,7 +230,7 @@ final class SnapshotParts {
             countReaders(request.part(), opened, data.length);
             request.answer(new ClientResponse.SnapshotPart(index, snapshot.sizeBytes(), data));
         } catch (IOException | StorageException failure) {
-            LOG.warn("the snapshot at index {} can't be read for a backup", index, failure);
+            logger.warn("the snapshot at index {} can't be read for a backup", index, failure);
             close(open.remove(index));
             request.answer(new ClientResponse.Unavailable("this node can't read its snapshot: " + failure.getMessage()
                     + "; save the backup from another node"));
@@ -304,14 +303,14 @@ final class SnapshotParts {
         return closed;
     }
 
-    private static void close(Opened opened) {
+    private void close(Opened opened) {
         if (opened == null) {
             return;
         }
         try {
             opened.source.close();
         } catch (StorageException failure) {
-            LOG.warn("a snapshot that was read for a backup can't be closed", failure);
+            logger.warn("a snapshot that was read for a backup can't be closed", failure);
         }
     }
 
@@ -330,7 +329,7 @@ final class SnapshotParts {
     /** The unanswered requests are answered by their table. */
     void close() {
         withdrawRequest();
-        open.values().forEach(SnapshotParts::close);
+        open.values().forEach(this::close);
         open.clear();
     }
 }

@@ -56,7 +56,6 @@ final class SnapshotTransfer implements Task {
 
     private record Answered(Message.InstallSnapshotResponse response) implements Work {}
 
-    private static final Log LOG = Log.of(SnapshotTransfer.class);
     private static final int MAX_WORK_PER_TURN = 16;
     /** How many parts and answers wait at most. Further ones are dropped, as if the network had lost them. */
     private static final int MAX_WAITING = 64;
@@ -68,6 +67,7 @@ final class SnapshotTransfer implements Task {
     private static final long MIN_PARTS_PER_SECOND = 4;
     private static final long FAILURE_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final Log logger = Log.ofReplica(SnapshotTransfer.class);
     private final NodeId self;
     private final SnapshotStorage storage;
     private final Transport transport;
@@ -325,7 +325,8 @@ final class SnapshotTransfer implements Task {
     private void onRejected(SnapshotSender sender, Message.InstallSnapshotResponse response) {
         if (checkpoints.isPresent() && response.snapshotIndex() == sender.index()) {
             NodeId peer = response.from();
-            LOG.warn("{} can't open the checkpoint of {} at index {}, and has logged why", peer, self, sender.index());
+            logger.warn(
+                    "{} can't open the checkpoint of {} at index {}, and has logged why", peer, self, sender.index());
             checkpoints.get().rejectedBy(peer, response.nextOffset() == SnapshotReceiver.REJECTED, clock.nanoTime());
             end(peer);
         }
@@ -341,7 +342,7 @@ final class SnapshotTransfer implements Task {
     private void sendCheckpoint(Ready.Send send, SnapshotStorage.Source source) {
         SnapshotSender sender = new SnapshotSender(self, send, source, windows.get(), clock.nanoTime());
         senders.put(send.peer(), sender);
-        LOG.info(
+        logger.info(
                 "sending {} the checkpoint at index {}, {} bytes",
                 send.peer(),
                 sender.index(),
@@ -360,12 +361,12 @@ final class SnapshotTransfer implements Task {
         try {
             sender = SnapshotSender.begin(self, send, storage, windows.get(), clock.nanoTime());
         } catch (StorageException failure) {
-            LOG.warn("the snapshot for {} can't be read", send.peer(), failure);
+            logger.warn("the snapshot for {} can't be read", send.peer(), failure);
             noteUnreadable(failure);
         }
         if (sender.isPresent()) {
             senders.put(send.peer(), sender.get());
-            LOG.info(
+            logger.info(
                     "sending {} the snapshot at index {}",
                     send.peer(),
                     sender.get().index());
@@ -400,13 +401,13 @@ final class SnapshotTransfer implements Task {
             long now = clock.nanoTime();
             NodeId peer = sender.send().peer();
             if (sender.isStalled(stallNanos, now)) {
-                LOG.warn("{} does not take the snapshot at index {}; trying again", peer, sender.index());
+                logger.warn("{} does not take the snapshot at index {}; trying again", peer, sender.index());
                 checkpoints.ifPresent(requests -> requests.backOff(peer, now));
                 end(peer);
                 work++;
             } else if ((checkpoints.isPresent() || !outrun.contains(peer)) && isObsolete.test(sender.index())) {
                 // The leader keeps all entries after a snapshot that it sends, so a slow transfer would fill its disk.
-                LOG.warn(
+                logger.warn(
                         "{} receives the snapshot at index {} more slowly than the log grows; sending a newer one, {}."
                                 + " Check its disk and network, and the limit on the rate of snapshots",
                         peer,
@@ -456,7 +457,7 @@ final class SnapshotTransfer implements Task {
             giveUpDamaged(sender, now, damage);
         } catch (IOException | StorageException failure) {
             NodeId peer = sender.send().peer();
-            LOG.warn("the snapshot at index {} for {} can't be read", sender.index(), peer, failure);
+            logger.warn("the snapshot at index {} for {} can't be read", sender.index(), peer, failure);
             noteUnreadable(failure);
             drop(peer);
             failures.put(peer, now + FAILURE_REST_NANOS);
@@ -476,7 +477,7 @@ final class SnapshotTransfer implements Task {
     /** Replaces a damaged snapshot by a new one of the state machine. */
     private void giveUpDamaged(SnapshotSender sender, long now, SnapshotDamagedException damage) {
         NodeId peer = sender.send().peer();
-        LOG.warn(
+        logger.warn(
                 "the snapshot at index {} for {} is damaged; it is set aside, and a new one is taken of the state machine",
                 sender.index(),
                 peer,
@@ -487,7 +488,7 @@ final class SnapshotTransfer implements Task {
             storage.discard(sender.description());
         } catch (StorageException failure) {
             // The new snapshot takes its place nevertheless.
-            LOG.warn("the damaged snapshot at index {} can't be set aside", sender.index(), failure);
+            logger.warn("the damaged snapshot at index {} can't be set aside", sender.index(), failure);
         }
         fresh.take();
     }

@@ -33,9 +33,9 @@ final class SnapshotWriter implements Task {
      */
     record Cut(StateMachine.Snapshot state, SnapshotAttempt attempt, boolean isEarly, boolean isRetry) {}
 
-    private static final Log LOG = Log.of(SnapshotWriter.class);
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final Log logger = Log.ofReplica(SnapshotWriter.class);
     private final SnapshotStorage storage;
     private final LogRetention retention;
     private final long maxRetainedBytes;
@@ -235,7 +235,7 @@ final class SnapshotWriter implements Task {
 
     private void rest(SnapshotMetadata metadata, Exception failure) {
         if (!failed && !stopping) {
-            LOG.warn(
+            logger.warn(
                     "no snapshot at index {} could be written, trying again later; the log grows meanwhile",
                     metadata.index(),
                     failure);

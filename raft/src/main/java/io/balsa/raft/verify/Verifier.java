@@ -40,7 +40,6 @@ import java.util.stream.Stream;
 // Tasks catch their failures, and continuations only enqueue tasks or complete futures.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Verifier implements AutoCloseable {
-    private static final Log LOG = Log.of(Verifier.class);
     private static final int MAX_CALLS = 16;
     private static final int MAX_ROUNDS_PER_HOST = 2;
     private static final long MIN_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -79,6 +78,7 @@ public final class Verifier implements AutoCloseable {
 
     private record Waiter(NodeId member, long deadlineNanos, long heardNanos) {}
 
+    private final Log logger = Log.ofReplica(Verifier.class);
     private final RaftNode node;
     private final CompletableFuture<Void> halted;
     private final LocalReplica replica;
@@ -187,7 +187,7 @@ public final class Verifier implements AutoCloseable {
                     } catch (RuntimeException | Error failure) {
                         endTurn();
                         calls.keySet().forEach(id -> fail(id, "the verification failed with " + failure));
-                        LOG.warn("node {}: a verification failed", node.id(), failure);
+                        logger.warn("node {}: a verification failed", node.id(), failure);
                     }
                 },
                 delayNanos,

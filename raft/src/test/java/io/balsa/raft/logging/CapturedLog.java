@@ -15,12 +15,21 @@ public final class CapturedLog implements AutoCloseable {
     private final Level formerLevel;
 
     public CapturedLog(Class<?> source) {
+        this(source.getName());
+    }
+
+    /** Collects the lines of a class, or of all classes in a package. */
+    public CapturedLog(String source) {
         logger = (Logger) LoggerFactory.getLogger(source);
         formerLevel = logger.getLevel();
         appender.list = new CopyOnWriteArrayList<>();
         appender.start();
         logger.addAppender(appender);
         logger.setLevel(Level.INFO);
+    }
+
+    public List<String> lines() {
+        return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     /** The levels of the lines that contain a text, in order. */

@@ -7,8 +7,7 @@ import java.util.function.LongConsumer;
 
 /** Tells listeners how long something took. Listeners may be added by any thread. */
 public final class DurationListeners {
-    private static final Log LOG = Log.of(DurationListeners.class);
-
+    private final Log logger = Log.ofReplica(DurationListeners.class);
     private final String what;
     private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();
 
@@ -40,7 +39,7 @@ public final class DurationListeners {
             listener.accept(nanos);
         } catch (RuntimeException | LinkageError failure) {
             listeners.remove(listener);
-            LOG.warn("a listener for {} failed, and is not called any more", what, failure);
+            logger.warn("a listener for {} failed, and is not called any more", what, failure);
         }
     }
 }

@@ -14,13 +14,12 @@ import java.util.stream.Collectors;
  * So only one set of directories can ever found the group: servers that were wiped are refused and wait for ever. Thread-safe.
  */
 public final class Founding {
-    private static final Log LOG = Log.of(Founding.class);
-
     /** When the wait is logged first. Servers that start together have met before. */
     private static final long FIRST_WORD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long NEXT_WORD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Log logger = Log.ofReplica(Founding.class);
     private final NodeId self;
     private final String clusterId;
     private final Identification identification;
@@ -83,7 +82,7 @@ public final class Founding {
         identification.reached(Identification.Stage.JOINING);
         mustJoin = true;
         missing.clear();
-        LOG.info("node {} has found cluster '{}', so it joins that instead of bootstrapping one", self, clusterId);
+        logger.info("node {} has found cluster '{}', so it joins that instead of bootstrapping one", self, clusterId);
     }
 
     /** True once after this server has turned to joining: its core must then forget the initial members. Only for the driver; never blocks. */
@@ -100,7 +99,7 @@ public final class Founding {
         for (NodeId peer : Set.copyOf(missing)) {
             if (absent.contains(peer) && identification.obstacle(peer).isPresent()) {
                 identification.giveUp(peer);
-                LOG.warn(
+                logger.warn(
                         "node {} founds cluster '{}' without node {}, as it was told to: whatever data node {} has is lost to"
                                 + " this cluster, and it must be added anew under another id",
                         self,
@@ -114,7 +113,7 @@ public final class Founding {
         if (!missing.isEmpty() && nowNanos - startNanos >= FIRST_WORD_NANOS && isNews) {
             told = Set.copyOf(missing);
             toldNanos = nowNanos;
-            LOG.info("{}", describe());
+            logger.info("{}", describe());
         }
     }
 
@@ -128,7 +127,7 @@ public final class Founding {
         if (missing.isEmpty()) {
             // Comes before any vote: from now on the group consists of the directories that have met.
             identification.reached(Identification.Stage.MEMBER);
-            LOG.info("node {} has met all nodes with which it founds cluster '{}'", self, clusterId);
+            logger.info("node {} has met all nodes with which it founds cluster '{}'", self, clusterId);
         }
     }
 

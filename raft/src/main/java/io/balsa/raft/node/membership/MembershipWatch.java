@@ -26,11 +26,10 @@ import java.util.function.Consumer;
  * lose acknowledged commands. A removed server needs no such rule, since it counts for no majority.
  */
 public final class MembershipWatch {
-    private static final Log LOG = Log.of(MembershipWatch.class);
-
     /** How often {@link #look} is called while the group waits to be founded. */
     public static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final Log logger = Log.ofReplica(MembershipWatch.class);
     private final NodeId self;
     private final Optional<Founding> founding;
     private final Consumer<Exclusion> onExcluded;
@@ -99,7 +98,7 @@ public final class MembershipWatch {
         knownMembers = known;
         if (!former.isEmpty()) {
             formerMembers = texts.formerMembers(former, known.where());
-            LOG.warn("{}", formerMembers);
+            logger.warn("{}", formerMembers);
         }
     }
 
@@ -236,7 +235,7 @@ public final class MembershipWatch {
                     && forGood().isEmpty();
         });
         if (isNews) {
-            LOG.warn("node {} refuses node {}, which others let in: {}", peer, self, refusal.text());
+            logger.warn("node {} refuses node {}, which others let in: {}", peer, self, refusal.text());
         }
     }
 
@@ -309,9 +308,9 @@ public final class MembershipWatch {
         }
         if (before.isEmpty() && after.isPresent()) {
             if (isOrderlyRemoval(after.get())) {
-                LOG.info("{}", after.get().detail());
+                logger.info("{}", after.get().detail());
             } else {
-                LOG.warn("{}", after.get().detail());
+                logger.warn("{}", after.get().detail());
             }
             if (leaves()) {
                 becomeNewDisk.get().run();
@@ -319,7 +318,7 @@ public final class MembershipWatch {
             }
             onExcluded.accept(after.get());
         } else if (before.isPresent() && after.isEmpty()) {
-            LOG.info("node {} takes part again", self);
+            logger.info("node {} takes part again", self);
         }
         return result;
     }

@@ -13,9 +13,6 @@ import java.util.function.Supplier;
 
 /** Describes for people why a node is not ready: which members it can't reach, at which address, and why. */
 public final class MissingMembers {
-    private static final String WAY_OUT =
-            ". Start them, or correct their addresses. Members may start in any order, so waiting"
-                    + " longer helps if they start later";
     private static final String LIKELY_CAUSE = ". If this lasts longer than an election, the others probably can't"
             + " reach this node: a DNS cache may have its old IP address, or a firewall may block its peer port."
             + " See docs/networking.md#dns-caching";
@@ -25,13 +22,17 @@ public final class MissingMembers {
     private final MembershipWatch membership;
     private final Supplier<Observed> observed;
     private final MemberCommands commands;
+    private final String group;
 
+    /** Describes a member of this group, whose name is empty if the process has no other. */
     public MissingMembers(
             NodeId self,
             Transport transport,
             MembershipWatch membership,
             Supplier<Observed> observed,
-            MemberCommands commands) {
+            MemberCommands commands,
+            String group) {
+        this.group = group;
         this.self = self;
         this.transport = transport;
         this.membership = membership;
@@ -56,7 +57,7 @@ public final class MissingMembers {
                 .toList();
         if (!founders.isEmpty()) {
             return "a new cluster begins when all its members have met once, and it has yet to meet "
-                    + String.join(", ", missing) + WAY_OUT;
+                    + String.join(", ", missing) + wayOut();
         }
         Optional<String> rollout = membership.obstacleToRollout();
         if (rollout.isPresent() && now.leader().isPresent()) {
@@ -66,8 +67,23 @@ public final class MissingMembers {
                 .map(there -> "it gets no answer from the leader, node " + there)
                 .orElse("there is no leader");
         return missing.isEmpty()
-                ? leader + ", although no member is known to be out of reach" + LIKELY_CAUSE
-                : leader + ", and it can't reach " + String.join(", ", missing) + WAY_OUT;
+                ? leader + ", although no member is known to be out of reach" + likelyCause()
+                : leader + ", and it can't reach " + String.join(", ", missing) + wayOut();
+    }
+
+    private String wayOut() {
+        return ". Start them" + (group.isEmpty() ? "" : " and their replicas of group '" + group + "'")
+                + ", or correct their addresses. Members may start in any order,"
+                + " so waiting longer helps if they start later";
+    }
+
+    /** Groups share their connections, so a host that is within reach need not run this group. */
+    private String likelyCause() {
+        return group.isEmpty()
+                ? LIKELY_CAUSE
+                : ". If this lasts longer than an election, the other hosts probably have not started group '" + group
+                        + "', or their replicas have failed; `balsa status` shows which."
+                        + " If they run it, check that they can reach this host's port";
     }
 
     /** Empty for a member that is not known to be missing. */

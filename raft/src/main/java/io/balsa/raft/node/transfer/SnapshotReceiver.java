@@ -27,11 +27,10 @@ public final class SnapshotReceiver implements AutoCloseable {
     /** The same, if the leader should not hand over; see {@link CheckpointBlame}. */
     public static final long REJECTED_WITHOUT_BLAME = REJECTED - 1;
 
-    private static final Log LOG = Log.of(SnapshotReceiver.class);
-
     /** A transfer may fail only at its end, as on a disk that is nearly full. From any thread. */
     public final RepeatedFailure storing;
 
+    private final Log logger = Log.ofReplica(SnapshotReceiver.class);
     private final SnapshotStorage storage;
     private final Signal wakeup;
     private SnapshotDescription description;
@@ -82,7 +81,7 @@ public final class SnapshotReceiver implements AutoCloseable {
             return Optional.of(report);
         } catch (IOException | StorageException failure) {
             if (!failed) {
-                LOG.warn(
+                logger.warn(
                         "the snapshot at index {} of {} could not be stored; waiting for it to be sent again: {}",
                         part.snapshot().metadata().index(),
                         part.from(),

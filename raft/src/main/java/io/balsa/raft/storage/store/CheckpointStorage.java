@@ -33,8 +33,6 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     /** The start of a marker; the sessions of the group follow. */
     private static final byte[] MARKER = {-1, -1, -1, -1};
 
-    private static final Log LOG = Log.of(CheckpointStorage.class);
-
     /** How often to ask for a snapshot again, and to check the disk that holds a checkpoint. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -42,6 +40,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private static final long MIN_LOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_LOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final Log logger = Log.ofReplica(CheckpointStorage.class);
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
     private final ManagedStore<?> managed;
@@ -300,7 +299,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     private void fail(Throwable failure, boolean isCorrupt) {
         String problem = problems.describe(failure, isCorrupt);
-        LOG.warn("the member with the store in {}: {}", directory.store(), problem, failure);
+        logger.warn("the member with the store in {}: {}", directory.store(), problem, failure);
         synchronized (this) {
             // A disk without space for a backup is no fault of the member.
             if (!DiskSpace.isShortage(failure)
@@ -442,7 +441,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                 managed.tryCheckpoint(staged, metadata, lockNanos)
                         .ifPresentOrElse(failure -> reject(staged, failure), () -> isValid.complete(true));
             } catch (TimeoutException inUse) {
-                LOG.info("the leader's checkpoint at index {} waits: {}", metadata.index(), inUse.getMessage());
+                logger.info("the leader's checkpoint at index {} waits: {}", metadata.index(), inUse.getMessage());
                 postponed.set(new Postponed(
                         () -> tryToOpen(staged, Math.min(MAX_LOCK_NANOS, 2 * lockNanos)),
                         node.clock().nanoTime() + 9 * lockNanos));
@@ -451,7 +450,7 @@ public final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         }
 
         private void reject(Path staged, Throwable failure) {
-            LOG.warn(
+            logger.warn(
                     "the leader's checkpoint at index {} is rejected, and the store in {} is kept",
                     metadata.index(),
                     directory.store(),

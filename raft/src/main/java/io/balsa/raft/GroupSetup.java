@@ -57,7 +57,10 @@ public final class GroupSetup {
         return this;
     }
 
-    /** Like {@link RaftGroup.Builder#stateMachine}. */
+    /**
+     * Like {@link RaftGroup.Builder#stateMachine}. A replica can restart in a running process, for example when it
+     * moves away and back, and then replays its log. <b>So empty the machine's store before each call.</b>
+     */
     public GroupSetup stateMachine(StateMachine machine) {
         this.machine = Objects.requireNonNull(machine, "stateMachine");
         newReplica = directory -> Replica.of(machine);

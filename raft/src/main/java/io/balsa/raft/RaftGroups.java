@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.catalog.ManualStarts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.NodeServices;
@@ -91,7 +92,7 @@ public final class RaftGroups implements AutoCloseable {
     /**
      * Starts a group whose state can write a snapshot while it changes.
      *
-     * @param machine a new object for each start
+     * @param machine a new object with an empty store for each start, since the replica replays its log
      */
     public <M extends StateMachine> RaftGroup<M> startMachine(String group, M machine) {
         return host.start(group, () -> Replica.of(machine));
@@ -108,8 +109,8 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
-     * Creates a group, with an empty state. Each of its hosts starts its replica by {@link Builder#eachGroup}. Succeeds also if the group
-     * exists and was created with the same arguments.
+     * Creates a group, with an empty state. Each of its hosts starts its replica by {@link Builder#eachGroup}, or else
+     * must call {@link #start}. Succeeds also if the group exists and was created with the same arguments.
      *
      * @param group as for {@link #start}; it may be the name of a deleted group
      * @param hosts its initial members, at most 32. All must be running, and not drained. This host need not be one
@@ -160,7 +161,8 @@ public final class RaftGroups implements AutoCloseable {
      * The old host, which may be down, closes its {@link RaftGroup} and erases its data. To cancel a move, remove the learner with {@link
      * RaftGroup#changeMembers}. Succeeds also if the replica has moved already.
      *
-     * @param to a running host; it may have had a replica before
+     * @param to a running host; it may have had a replica before. If it lacks {@link Builder#eachGroup}, it must
+     *     {@link #start} the new replica, or the move does not finish
      * @param progress called on the executor whenever the new replica has advanced, at most ten times a second
      * @return completes when the new replica votes. The timeout runs only while the leader does not hear from it
      */
@@ -179,6 +181,8 @@ public final class RaftGroups implements AutoCloseable {
     /**
      * Adds this host to the voters of a group. It works like {@link #move}, but no replica leaves. It may directly follow a {@link
      * RaftGroup#changeMembers} on any host: a removed replica is rebuilt, and a demoted one is promoted.
+     * Without {@link Builder#eachGroup}, the call completes only after you {@link #start} the new replica; that
+     * throws until the replica is assigned.
      *
      * @return succeeds also if this host votes already. With {@link Builder#eachGroup}, it fails if that voter has halted or failed to start
      */
@@ -344,7 +348,10 @@ public final class RaftGroups implements AutoCloseable {
 
         @Override
         String wayOut() {
-            return "leave the data directory in place, since the other groups need it. Remove this member from this group with changeMembers on another host; then join(group) gives this host a new replica";
+            return "leave the data directory in place, since the other groups need it. Remove this member from"
+                    + " this group with changeMembers on another host;"
+                    + " then join(group) gives this host a new replica"
+                    + (eachGroup.isPresent() ? "" : ManualStarts.HERE);
         }
 
         /**

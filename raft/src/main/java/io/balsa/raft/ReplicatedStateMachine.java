@@ -62,7 +62,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         M empty = newState.get();
         if (empty == state) {
             throw new IllegalStateException("the function that makes the state returned the same "
-                    + state.getClass().getSimpleName() + " again; it must make a new one at each call");
+                    + state.getClass().getSimpleName()
+                    + " again; it must make a new one at each call, with an empty store of its own."
+                    + " For a store that exists only once, see docs/migrating.md#keep-a-singleton-store");
         }
         return empty;
     }

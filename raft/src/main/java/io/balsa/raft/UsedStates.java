@@ -49,9 +49,12 @@ final class UsedStates {
         synchronized (USED) {
             USED.removeIf(used -> used.get() == null);
             if (wasUsed(state)) {
-                throw new IllegalArgumentException(
-                        "this " + state.getClass().getSimpleName()
-                                + " was the state of a node before, and may already contain its commands; use a new object for each start");
+                throw new IllegalArgumentException("this " + state.getClass().getSimpleName()
+                        + " was the state of a node before, and may already contain its commands."
+                        + " Each start replays the log, so it needs a new object with an empty store;"
+                        + " a new wrapper around the same data would get the commands twice."
+                        + " Empty the store first, or restart the process if that empties it."
+                        + " See docs/migrating.md#keep-a-singleton-store");
             }
             USED.add(new WeakReference<>(state));
         }

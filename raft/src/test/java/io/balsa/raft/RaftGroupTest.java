@@ -360,7 +360,8 @@ class RaftGroupTest {
                 .hasMessageContaining("planted");
         assertThatThrownBy(members.builder("n1", data).state(RaftGroupTest::theSame)::start)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("returned the same Words again; it must make a new one at each call");
+                .hasMessageContaining("returned the same Words again; it must make a new one at each call")
+                .hasMessageContaining("with an empty store of its own");
         RaftGroup<Words> again = start(members.builder("n1", data).state(Words::new));
         long[] after = get(again.read(state -> new long[] {state.index, state.timeMillis, state.words.size()}));
         assertThat(after[0]).isGreaterThan(before[0]);
@@ -554,6 +555,7 @@ class RaftGroupTest {
         startAlone(() -> words).close();
         assertRefused(() -> startAlone(() -> words), "this Words was the state of a node before");
         assertRefused(() -> startAlone(() -> words), "this Words was the state of a node before");
+        assertRefused(() -> startAlone(() -> words), "Empty the store first, or restart the process");
     }
 
     /** So a program may try again with the same object. */

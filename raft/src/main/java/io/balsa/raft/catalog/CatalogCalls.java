@@ -143,6 +143,9 @@ public final class CatalogCalls {
             } else if (!catalog.confirmations.canStop(catalog.reachable(), name.known.voters())) {
                 why += "; the group lacks a majority. If hosts have lost their data for good, see `balsa host abandon`";
             }
+            if (!silent.isEmpty() && begun == null) {
+                why += ManualStarts.TO_CONNECT;
+            }
             return begun == null
                     ? rejected("the hosts that it needs did not respond " + when + why)
                     : new OutcomeUnknownException(
@@ -558,7 +561,11 @@ public final class CatalogCalls {
 
             @Override
             String afterTimeout() {
-                return members.isDemoted(move.joining()) ? ". Repeat the call to continue" : super.afterTimeout();
+                if (members.isDemoted(move.joining())) {
+                    return ". Repeat the call to continue";
+                }
+                boolean hasStarted = copied > 0 || (to.equals(catalog.self) && catalog.isAutomatic);
+                return (hasStarted ? "" : ManualStarts.ELSEWHERE) + super.afterTimeout();
             }
 
             @Override

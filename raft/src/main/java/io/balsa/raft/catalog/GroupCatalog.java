@@ -240,13 +240,16 @@ public final class GroupCatalog {
         if (name.saved.replica().isEmpty() && mayStartFromList(name)) {
             Optional<String> forgotten = whatIsForgotten(group, self);
             if (forgotten.isPresent()) {
-                throw cannotStart(group, forgotten.get());
+                throw cannotStart(group, forgotten.get() + (roster().isLost(self) ? thenStart(name.known) : ""));
             }
             assignFromList(name);
         }
         return replica(group)
                 .orElseThrow(() -> cannotStart(
-                        group, mayStartFromList(name) ? "its replica is being removed" : whyTaken(name.known)));
+                        group,
+                        mayStartFromList(name)
+                                ? "its replica is being removed"
+                                : whyTaken(name.known) + thenStart(name.known)));
     }
 
     /** Why a host must not bootstrap a group of this name from its member list; empty if it may. Once the group has committed, only a late voter may. */
@@ -273,7 +276,7 @@ public final class GroupCatalog {
     public synchronized void checkNoOtherMembers(String group) {
         Incarnation known = knownOf(group);
         if (known.isLive() && !Set.of(self).containsAll(known.members().members())) {
-            throw cannotStart(group, whyTaken(known));
+            throw cannotStart(group, whyTaken(known) + thenStart(known));
         }
     }
 
@@ -284,6 +287,10 @@ public final class GroupCatalog {
 
     private IllegalStateException cannotStart(String group, String why) {
         return new IllegalStateException("node " + self + " can't start group '" + group + "': " + why);
+    }
+
+    private String thenStart(Incarnation known) {
+        return isAutomatic || known.phase() == Phase.REPLACING ? "" : ManualStarts.HERE;
     }
 
     private static String whyTaken(Incarnation known) {

@@ -156,7 +156,9 @@ public final class HostCalls {
         boolean isUp(NodeId name) {
             return require(
                     catalog.hosts.agreeing().contains(name),
-                    "host " + name + " does not respond; start it, with eachGroup(…) and a list of the other hosts");
+                    "host " + name
+                            + " does not respond; start it with a list of the other hosts, and with join() if it is new"
+                            + ManualStarts.TO_CONNECT);
         }
 
         /** Reports the progress, which restarts the timeout. Returns whether no group is left. */
@@ -181,7 +183,10 @@ public final class HostCalls {
             if (left > 0 && groups.stream().allMatch(HostCalls.this::hasLostMajority)) {
                 throw failure(describe(groups) + " have lost their majority; delete them, or see `balsa recover`");
             }
-            return require(left == 0, describe(groups) + " make no progress; `balsa status` shows what they lack");
+            return require(
+                    left == 0,
+                    describe(groups) + " make no progress; `balsa status` shows what they lack"
+                            + ManualStarts.ELSEWHERE);
         }
     }
 

@@ -56,7 +56,8 @@ public record HostsView(
                         || catalog.host.rejectedDiskOf(name).isPresent()) {
                     problems.add(whyRejected(name));
                 } else if (replicas > 0) {
-                    problems.add("host " + name + " is down; start it, or see `balsa host replace`");
+                    problems.add("host " + name + " is down; start it, or see `balsa host replace`"
+                            + (catalog.isAutomatic ? "" : ManualStarts.TO_CONNECT));
                 }
             });
             catalog.hosts
@@ -123,7 +124,8 @@ public record HostsView(
     /** How a host that has lost its data gets its replicas back. */
     public static String wayBack(NodeId host) {
         return "start the host with an empty data directory, and run `balsa host replace " + host
-                + "`, or call hosts().replace(\"" + host + "\", \"" + host + "\") on another host";
+                + "`, or call hosts().replace(\"" + host + "\", \"" + host + "\") on another host"
+                + ManualStarts.ELSEWHERE;
     }
 
     /** Those of the hosts, and then those of the groups. */

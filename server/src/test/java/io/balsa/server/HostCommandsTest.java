@@ -111,7 +111,7 @@ class HostCommandsTest {
                 .acceptClientCertificates()
                 .encryption(KEY)
                 .eachGroup(group -> {
-                    assertThat(group.properties()).isEqualTo(PROPERTIES);
+                    assertThat(group.properties()).isEqualTo(group.name().equals("imported") ? Map.of() : PROPERTIES);
                     group.state(Count::new);
                 });
         listed.forEach(other -> builder.member(other, address(other)));
@@ -149,15 +149,18 @@ class HostCommandsTest {
         restoreOn(id, true, command);
     }
 
-    private void restoreOn(String id, boolean replaces, String... command) throws IOException {
-        Path config = Files.writeString(
+    private Path config(String id) throws IOException {
+        return Files.writeString(
                 data.resolve(id + ".yaml"),
                 "cluster: {id: " + clusterId + "}\nnode: {id: " + id + ", data_directory: '" + data.resolve(id)
                         + "'}\nnodes: [{id: "
                         + id + ", address: 127.0.0.1, port: " + port(id) + "}]\nencryption: {key: '" + KEY
                         + "'}\n");
+    }
+
+    private void restoreOn(String id, boolean replaces, String... command) throws IOException {
         List<String> words = new ArrayList<>(List.of(command));
-        words.addAll(List.of("--config=" + config, "--group=a"));
+        words.addAll(List.of("--config=" + config(id), "--group=a"));
         if (replaces) {
             words.add("--replace");
         }
@@ -450,6 +453,31 @@ class HostCommandsTest {
         open("n1");
         awaitRestoredOnAll(1);
         balsa("health --wait 1m").succeeded();
+    }
+
+    /** The steps of docs/migrating.md. */
+    @Test
+    void existingDataIsImportedAsANewGroup() throws IOException {
+        Count loaded = new Count();
+        loaded.value = 53;
+        RaftGroup.builder("n1")
+                .member("n1", address("n1"))
+                .dataDirectory(data.resolve("import"))
+                .state(Count::new)
+                .importState(loaded);
+
+        hosts.remove("n1").close();
+        Cli.run("recover", "--yes", "--from=" + data.resolve("import"), "--group=imported", "--config=" + config("n1"))
+                .succeeded();
+        open("n1");
+        await().until(() ->
+                hosts.values().stream().allMatch(host -> host.placement().containsKey("imported")));
+        for (RaftGroups host : hosts.values()) {
+            host.join("imported").join();
+            RaftGroup<Count> replica = host.group("imported", Count.class).orElseThrow();
+            assertThat(replica.read(count -> count.value).join()).isEqualTo(53);
+        }
+        assertThat(hosts.get("n3").placement().get("imported")).containsExactlyElementsOf(THREE);
     }
 
     @Test

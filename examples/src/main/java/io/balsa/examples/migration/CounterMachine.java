@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 
 /**
  * Replicates the application's {@link CounterStore}. A command is a client's request ID, a space, and the name of the
- * counter to increment. Pass a new object to {@code stateMachine(…)} at each start, and {@link #validate} to {@code
+ * counter to increment. At each start, pass {@code stateMachine(…)} a new object, which empties the store.
+ * Pass {@link #validate} to {@code
  * validator(…)}.
  */
 final class CounterMachine implements StateMachine {

@@ -14,6 +14,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +106,29 @@ class CounterMachineTest {
             assertThat(client.query("tea".getBytes(UTF_8)).join())
                     .asString(UTF_8)
                     .isEqualTo("2");
+        }
+    }
+
+    @Test
+    void aQueryOnAPoolSeesEarlierWritesAndHoldsUpNoLaterOnes() throws IOException {
+        start(0, 1, 2);
+        propose(0, "a tea");
+        CompletableFuture<Long> seen = new CompletableFuture<>();
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        Function<CounterMachine, Void> query = machine -> {
+            seen.complete(stores.get(1).get("tea"));
+            return mayReturn.join();
+        };
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+        try {
+            CompletableFuture<Void> result = members.get(1).read(m -> m).thenApplyAsync(query, pool);
+            assertThat(seen.join()).isEqualTo(1);
+            propose(1, "b tea");
+            assertThat(teas(1)).isEqualTo(2);
+            assertThat(result).isNotDone();
+        } finally {
+            mayReturn.complete(null);
+            pool.shutdown();
         }
     }
 

@@ -26,7 +26,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <spring-cloud.version>2025.0.0</spring-cloud.version>
+    <spring-cloud.version>2025.0.3</spring-cloud.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

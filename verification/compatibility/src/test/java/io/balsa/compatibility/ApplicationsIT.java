@@ -349,11 +349,11 @@ class ApplicationsIT {
 
     /** {@code ./balsa example spring-cloud}, which fails if a call fails before its kill. */
     @ParameterizedTest
-    @CsvSource({"3.5.16, 2025.0.0", "4.2.0, 2026.0.0"})
+    @CsvSource({"3.5.16, 2025.0.3", "4.2.0, 2026.0.0"})
     @Tag("processes")
     @Tag("full")
     void springCloud(String boot, String cloud, @TempDir Path temporary) throws Exception {
-        plain().copyOf("examples/spring-cloud", Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"))
+        plain().copyOf("examples/spring-cloud", Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.3<", ">" + cloud + "<"))
                 .runMaven("package", "-Dmaven.test.skip=true");
         Path output = directory.resolve("output");
         ProcessBuilder command = new ProcessBuilder(

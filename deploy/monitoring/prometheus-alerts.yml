@@ -94,15 +94,19 @@ groups:
           summary: "Member {{ $labels.member }} of cluster {{ $labels.cluster }} is {{ $value }} entries behind"
           description: "It answers, but its disk or network is slower than the leader writes."
       # For nodes far from each other, write a time above the usual round trip.
+      # An idle group on a host of many groups sends no heartbeats, so its last round trip stands still and does not count.
       - alert: BalsaNetworkIsSlow
-        expr: balsa_raft_follower_round_trip_seconds > 0.1 and balsa_raft_follower_silence_seconds <= 10
+        expr: balsa_raft_follower_round_trip_seconds > 0.1 and balsa_raft_follower_silence_seconds <= 10 unless changes(balsa_raft_follower_round_trip_seconds{group!=""}[3m]) + changes(balsa_raft_follower_silence_seconds[3m]) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Member {{ $labels.member }} of cluster {{ $labels.cluster }} answers the leader only after {{ $value | humanizeDuration }}"
           description: "The network between the two is slow, or the machine of the member is busy."
+      # This counts the changes that every node in contact has seen since its start, so a rolling restart does not add up.
+      # It subtracts, because increase() extrapolates three changes to more than three.
       - alert: BalsaLeaderChangesOften
-        expr: max by (cluster) (increase(balsa_raft_leader_changes_total[15m])) > 3
+        expr: max by (cluster) (min by (cluster, group) (balsa_raft_leader_changes_total - min_over_time(balsa_raft_leader_changes_total[15m]) and max_over_time(balsa_raft_leader_known[2m]) == 1)) > 3
+        for: 2m
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }} has changed its leader {{ $value | humanize }} times in 15 minutes"
@@ -127,19 +131,23 @@ groups:
         annotations:
           summary: "The certificate chain of node {{ $labels.node }} of cluster {{ $labels.cluster }} ends in {{ $value | humanizeDuration }}"
           description: "After that, other nodes and clients may reject the node. balsa health names the certificate, which may be that of a CA. Replace the file; no restart is needed."
+      # A new leader may reject a burst of retries. The window is shorter than the delay, so one burst raises no alert.
       - alert: BalsaRefusesRequests
-        expr: sum by (cluster, node, kind, reason) (rate(balsa_requests_failed_total{reason=~"busy|no_room|unavailable|unknown"}[5m])) > 1
-        for: 2m
+        expr: sum by (cluster, node, kind, reason) (rate(balsa_requests_failed_total{reason=~"busy|no_room|unavailable|unknown"}[2m])) > 1
+        for: 3m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} fails {{ $value | humanize }} requests a second ({{ $labels.kind }}, {{ $labels.reason }})"
           description: "docs/monitoring.md explains the reasons."
-      - alert: BalsaLockWaitIsLong
-        expr: max by (cluster, lock) (balsa_state_lock_wait_seconds) > 600
-        labels: {severity: warning}
-        annotations:
-          summary: "A client of cluster {{ $labels.cluster }} has waited {{ $value | humanizeDuration }} for the lock {{ $labels.lock }}"
-          description: "`balsa lock show` names its holder and all waiters."
+      # The standby of an election waits for its lock as long as the leader is healthy, and looks like any other waiter.
+      # To use this rule, replace the two names with those of all locks that have standbys, and uncomment it.
+      # The election of @LeaderOnly has the name of its Spring application, unless you give it another.
+      #- alert: BalsaLockWaitIsLong
+      #  expr: max by (cluster, lock) (balsa_state_lock_wait_seconds{lock!~"my-application|election-.*"}) > 600
+      #  labels: {severity: warning}
+      #  annotations:
+      #    summary: "A client of cluster {{ $labels.cluster }} has waited {{ $value | humanizeDuration }} for the lock {{ $labels.lock }}"
+      #    description: "`balsa lock show` names its holder and all waiters. If it is an election, exclude it from this rule: releasing it deposes a healthy leader."
       - alert: BalsaStateIsNearlyFull
         expr: balsa_state_size_bytes / balsa_state_limit_bytes > 0.8
         for: 5m
@@ -175,8 +183,9 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the heap of {{ $labels.instance }} is in use after a garbage collection"
           description: "Long pauses follow, and then the end of the process. Give the node a larger heap (-Xmx)."
+      # A node warns at the same point: below both 10% and 10 GiB.
       - alert: BalsaDiskIsNearlyFull
-        expr: disk_free_bytes / disk_total_bytes < 0.1 and on (instance, job) balsa_raft_term
+        expr: disk_free_bytes / disk_total_bytes < 0.1 and disk_free_bytes < 10 * 2^30 and on (instance, job) balsa_raft_term
         for: 5m
         labels: {severity: critical}
         annotations:

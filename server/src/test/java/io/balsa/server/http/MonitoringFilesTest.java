@@ -13,6 +13,7 @@ import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -73,13 +74,38 @@ class MonitoringFilesTest {
     @Test
     @Tag("case-108")
     void eachAlertFires() throws IOException, InterruptedException {
+        assertRuleTestsPass(Repository.file("deploy/monitoring/prometheus-alerts-test.yml"));
+    }
+
+    @Test
+    void theLockRuleFiresOnceUncommentedButNotForItsExclusions(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        Files.writeString(
+                directory.resolve("rules.yml"),
+                Files.readString(Repository.file("deploy/monitoring/prometheus-alerts.yml"))
+                        .replaceAll("(?m)^( +)#(- alert: |  )", "$1$2"));
+        assertRuleTestsPass(
+                Files.writeString(
+                        directory.resolve("test.yml"),
+                        """
+                        rule_files: [rules.yml]
+                        tests:
+                          - interval: 1m
+                            input_series:
+                              - {series: 'balsa_state_lock_wait_seconds{lock="my-application"}', values: '0+60x11'}
+                              - {series: 'balsa_state_lock_wait_seconds{lock="election-1"}', values: '0+60x11'}
+                              - {series: 'balsa_state_lock_wait_seconds{lock="busy"}', values: '600x11'}
+                              - {series: 'balsa_state_lock_wait_seconds{lock="stuck"}', values: '0+60x11'}
+                            promql_expr_test:
+                              - expr: 'count by (lock) (ALERTS{alertname="BalsaLockWaitIsLong",alertstate="firing"})'
+                                eval_time: 11m
+                                exp_samples: [{labels: '{lock="stuck"}', value: 1}]
+                        """));
+    }
+
+    private static void assertRuleTestsPass(Path tests) throws IOException, InterruptedException {
         Host.requireCommand("promtool");
-        Process promtool = new ProcessBuilder(
-                        "promtool",
-                        "test",
-                        "rules",
-                        Repository.file("deploy/monitoring/prometheus-alerts-test.yml")
-                                .toString())
+        Process promtool = new ProcessBuilder("promtool", "test", "rules", tests.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -10,15 +10,12 @@ import io.balsa.server.support.Host;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
+import io.balsa.server.support.Prometheus;
 import io.balsa.server.support.Repository;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PrometheusIT {
     @TempDir
     private Path directory;
-
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
     @Tag("case-108")
@@ -56,25 +51,20 @@ class PrometheusIT {
                 processes.add(JarProcess.start(directory, List.of("serve", "--config", file.toString())));
             }
             processes.forEach(node -> node.awaitLine(line -> line.startsWith("ready:")));
-            int prometheus = LocalPorts.free();
-            Process server = startPrometheus(prometheus, httpPorts);
-            try {
-                awaitAnswer(prometheus, "query?query=sum(up)", "\"3\"");
+            try (Prometheus prometheus = startPrometheus(httpPorts)) {
+                prometheus.awaitAnswer("query?query=sum(up)", "\"3\"");
                 // Before the first scrape, no node was up. A busy machine may cause alerts about delays.
                 await().atMost(JarProcess.PATIENCE)
                         .ignoreExceptionsInstanceOf(IOException.class)
-                        .untilAsserted(() -> assertThat(get(prometheus, "alerts"))
+                        .untilAsserted(() -> assertThat(prometheus.get("alerts"))
                                 .contains("\"alerts\":")
                                 .doesNotContain("IsDown"));
 
                 processes.get(2).kill();
-                awaitAnswer(prometheus, "alerts", "BalsaNodeIsDown");
+                prometheus.awaitAnswer("alerts", "BalsaNodeIsDown");
 
                 processes.forEach(JarProcess::kill);
-                awaitAnswer(prometheus, "alerts", "BalsaIsDown");
-            } finally {
-                server.destroy();
-                assertThat(server.onExit().join().isAlive()).isFalse();
+                prometheus.awaitAnswer("alerts", "BalsaIsDown");
             }
         } finally {
             processes.forEach(JarProcess::close);
@@ -93,9 +83,8 @@ class PrometheusIT {
                     .register(ServiceInstance.of("orders", "a", "127.0.0.1", LocalPorts.free())
                             .withMetadata(Map.of("management.port", "" + metrics, "größe-1", "\"x\"")));
             session.services().register(ServiceInstance.of("worker", "a", "127.0.0.1", 0));
-            int prometheus = LocalPorts.free();
-            Process server = startPrometheus(
-                    prometheus,
+            try (Prometheus prometheus = Prometheus.start(
+                    directory,
                     """
                     global: {scrape_interval: 1s, scrape_timeout: 1s}
                     scrape_configs:
@@ -105,28 +94,24 @@ class PrometheusIT {
                         relabel_configs:
                           - {source_labels: [__meta_balsa_metadata_gr__e_1], target_label: size}
                     """
-                            .formatted(metrics));
-            try {
-                awaitAnswer(prometheus, "query?query=up==1", "\"service\":\"orders\",\"size\":\"\\\"x\\\"\"");
-                assertThat(get(prometheus, "targets")).doesNotContain("worker");
+                            .formatted(metrics))) {
+                prometheus.awaitAnswer("query?query=up==1", "\"service\":\"orders\",\"size\":\"\\\"x\\\"\"");
+                assertThat(prometheus.get("targets")).doesNotContain("worker");
 
                 session.services().deregister("orders", "a");
-                awaitAnswer(prometheus, "targets", "\"activeTargets\":[]");
-            } finally {
-                server.destroy();
-                assertThat(server.onExit().join().isAlive()).isFalse();
+                prometheus.awaitAnswer("targets", "\"activeTargets\":[]");
             }
         }
     }
 
     /** The rules are those that are delivered, but each alert fires at once. */
-    private Process startPrometheus(int port, List<Integer> targets) throws IOException {
+    private Prometheus startPrometheus(List<Integer> targets) throws IOException {
         Files.writeString(
                 directory.resolve("alerts.yml"),
                 Files.readString(Repository.file("deploy/monitoring/prometheus-alerts.yml"))
                         .replaceAll("(?m)^( +for:) .*$", "$1 0s"));
-        return startPrometheus(
-                port,
+        return Prometheus.start(
+                directory,
                 """
                 global: {scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s}
                 rule_files: [alerts.yml]
@@ -138,36 +123,5 @@ class PrometheusIT {
                         .formatted(targets.stream()
                                 .map(target -> "'127.0.0.1:" + target + "'")
                                 .collect(Collectors.joining(", "))));
-    }
-
-    private Process startPrometheus(int port, String yaml) throws IOException {
-        Path configuration = Files.writeString(directory.resolve("prometheus.yml"), yaml);
-        return new ProcessBuilder(
-                        "prometheus",
-                        "--config.file=" + configuration,
-                        "--storage.tsdb.path=" + directory.resolve("prometheus"),
-                        "--web.listen-address=127.0.0.1:" + port)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("prometheus.log").toFile())
-                .start();
-    }
-
-    private void awaitAnswer(int port, String question, String expected) {
-        await().atMost(JarProcess.PATIENCE)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(() -> assertThat(get(port, question)).contains(expected));
-    }
-
-    private String get(int port, String question) throws IOException {
-        try {
-            return http.send(
-                            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/" + question))
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString())
-                    .body();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(e);
-        }
     }
 }

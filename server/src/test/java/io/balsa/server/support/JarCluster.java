@@ -32,6 +32,7 @@ public final class JarCluster implements AutoCloseable {
     private final Map<String, List<String>> programs = new HashMap<>();
     private final Map<String, String> logStorages = new HashMap<>();
     private final Set<String> joining = new HashSet<>();
+    private final Set<String> workers = new HashSet<>();
     private final Set<String> encrypting = new HashSet<>();
     private Optional<FaultyNetwork> network = Optional.empty();
     private int snapshotEntries = 100_000;
@@ -115,11 +116,16 @@ public final class JarCluster implements AutoCloseable {
 
     /** Gives all nodes an HTTP port and the collector of an installation, from their next start on. */
     public void runAsInstalled() {
-        ids().forEach(id -> httpPorts.put(id, LocalPorts.free()));
+        serveHttp();
         flags = () -> List.of("-XX:-UseSerialGC", "-XX:+UseG1GC");
     }
 
-    /** The address of a node's HTTP port; see {@link #runAsInstalled}. */
+    /** Gives all nodes an HTTP port from their next start on, also those that are listed later. */
+    public void serveHttp() {
+        ids().forEach(id -> httpPorts.put(id, LocalPorts.free()));
+    }
+
+    /** The address of a node's HTTP port; see {@link #serveHttp}. */
     public String httpAddress(String id) {
         return "127.0.0.1:" + httpPorts.get(id);
     }
@@ -163,6 +169,15 @@ public final class JarCluster implements AutoCloseable {
     public void list(String id) {
         peerPorts.put(id, LocalPorts.free());
         clientPorts.put(id, LocalPorts.free());
+        if (!httpPorts.isEmpty()) {
+            httpPorts.put(id, LocalPorts.free());
+        }
+    }
+
+    /** Like {@link #list}, with the role of a worker. */
+    public void listWorker(String id) {
+        list(id);
+        workers.add(id);
     }
 
     /** Takes a node off those lists. It keeps running. */
@@ -206,8 +221,8 @@ public final class JarCluster implements AutoCloseable {
                 + dataDirectory(id) + "\"\n  client_port: " + clientPorts.get(id)
                 + (clientHost.isEmpty() ? "" : "\n  client_address: " + clientHost)
                 + (network.isPresent() ? "\n  bind_address: " + FaultyNetwork.REAL_HOST : "") + "\nnodes:\n");
-        peerPorts.forEach((peer, port) ->
-                yaml.append("  - {id: " + peer + ", address: " + reachableHost() + ", port: " + port + "}\n"));
+        peerPorts.forEach((peer, port) -> yaml.append("  - {id: " + peer + ", address: " + reachableHost() + ", port: "
+                + port + (workers.contains(peer) ? ", role: worker" : "") + "}\n"));
         if (!otherClusters.isEmpty()) {
             yaml.append("transactions:\n  clusters:\n");
             otherClusters.forEach((name, addresses) -> yaml.append("    " + name + ": \"" + addresses + "\"\n"));

@@ -222,6 +222,13 @@ public final class RaftMeters implements AutoCloseable {
                 .register(registry);
         meters.add(syncs);
         node.onSync(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
+        Timer waits = Timer.builder("balsa.raft.command.wait")
+                .description(
+                        "How long commands waited for their turn at the leader's log; those that did not wait are left out")
+                .tags(tags)
+                .register(registry);
+        meters.add(waits);
+        node.onCommandWait(nanos -> waits.record(nanos, TimeUnit.NANOSECONDS));
     }
 
     private void bindHealth() {

@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.hosted.FunctionBatch;
@@ -159,11 +160,14 @@ final class Admission {
     private int endOfRun(List<ClientRequest.Propose> commands, int from) {
         boolean isUpkeep = commands.get(from).isUpkeep();
         int maxBytes = options.maxCommandBytes();
-        // A run is accepted as a whole, so it must be short beside what may wait for the state.
+        // A run is accepted as a whole, so it must be short beside what may wait for the state, or for a majority.
         int maxLength = applier.cost().maxBacklog() / RUNS_PER_BACKLOG;
+        long bytes = 0;
         for (int i = from; i < commands.size(); i++) {
             ClientRequest.Propose command = commands.get(i);
+            bytes += command.command().length + LogEntry.OVERHEAD_BYTES;
             if (i - from >= maxLength
+                    || (i > from && bytes > CommitWindow.MIN_BYTES)
                     || command.isUpkeep() != isUpkeep
                     || (command.trace() != RequestTrace.NONE && !(command.trace() instanceof CommandTimeout))
                     || command.command().length > maxBytes) {

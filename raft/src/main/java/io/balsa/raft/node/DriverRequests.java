@@ -5,6 +5,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.NextLeader;
+import io.balsa.raft.node.durability.DurationListeners;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -52,10 +53,15 @@ final class DriverRequests {
     private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
     private final MutableLong lastRequestId = new MutableLong(NO_REQUEST);
     private final ProposalDelay delay = new ProposalDelay(GATHERING_NANOS);
+    private final CommitWindow window = new CommitWindow();
+    private final DurationListeners waits = new DurationListeners("waits of commands");
     private final ProposalQueue waiting;
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
     private final NextLeaderRequests nextLeader;
+
+    /** Whether waiting proposals were left for the next turn, although they could enter the log. */
+    private boolean hasMoreToPropose;
 
     /**
      * @param tick tells the core the time
@@ -76,9 +82,9 @@ final class DriverRequests {
         this.clock = parts.clock();
         this.backpressure = backpressure;
         this.notLeader = notLeader;
-        this.waiting = new ProposalQueue(applier.cost());
-        this.proposals =
-                new ProposalBatcher(core, parts.watch().fence(), parts.appendedProposals(), delay, lastRequestId, tick);
+        this.waiting = new ProposalQueue(applier.cost(), window, parts.envelopes(), waits::tell);
+        this.proposals = new ProposalBatcher(
+                core, parts.watch().fence(), parts.appendedProposals(), delay, window, lastRequestId, tick);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
         this.nextLeader = new NextLeaderRequests(parts.self(), notLeader);
     }
@@ -96,6 +102,11 @@ final class DriverRequests {
     int step(int most) {
         int work = 0;
         long now = clock.nanoTime();
+        window.observe(core.role() == Role.LEADER ? core.term() : 0, core.commitIndex(), now);
+        boolean waitsForFollower = core.role() == Role.LEADER && health.waitsForFollower();
+        if (waitsForFollower) {
+            waiting.waitForFollower();
+        }
         Request request;
         while (work < most && (request = queue.poll()) != null) {
             work += request.count();
@@ -106,14 +117,10 @@ final class DriverRequests {
             if (request instanceof Proposal proposal) {
                 if (proposal.isUpkeep()) {
                     proposals.add(proposal, now);
-                } else if (!waitsForFollower() && waiting.mayBypass(proposal, backlog())) {
+                } else if (!waitsForFollower && waiting.mayBypass(proposal, backlog())) {
                     propose(proposal, now);
                 } else {
-                    proposal.separate(single -> {
-                        if (!waiting.add(single, now)) {
-                            propose(single, now);
-                        }
-                    });
+                    waiting.add(proposal, now, atOnce -> propose(atOnce, now));
                 }
                 continue;
             }
@@ -129,18 +136,23 @@ final class DriverRequests {
         if (!held.isEmpty()) {
             held.removeIf(administration -> administration.sinceNanos != now && administer(administration, now));
         }
-        proposeWaiting(now);
+        waiting.expire(now);
+        hasMoreToPropose = !waitsForFollower && proposeWaiting(now);
         proposals.proposeWhenGathered(now);
         reads.ask(tick);
         return work;
     }
 
-    private void proposeWaiting(long now) {
-        waiting.expire(now);
-        Proposal next;
-        while (!waitsForFollower() && (next = waiting.poll(backlog(), now)) != null) {
+    /** Returns whether proposals remain only because the batch is full. */
+    private boolean proposeWaiting(long now) {
+        while (!window.isBatchFull()) {
+            Proposal next = waiting.poll(backlog(), now);
+            if (next == null) {
+                return false;
+            }
             propose(next, now);
         }
+        return !waiting.isEmpty();
     }
 
     /** Only a leader is busy. A client that heard this from a follower would keep retrying there. */
@@ -158,8 +170,9 @@ final class DriverRequests {
         return core.role() == Role.LEADER ? core.lastIndex() + proposals.waitingCommands() - applier.lastApplied() : 0;
     }
 
-    private boolean waitsForFollower() {
-        return core.role() == Role.LEADER && health.waitsForFollower();
+    /** The times for which commands have waited in front of the log. */
+    DurationListeners waits() {
+        return waits;
     }
 
     /** Returns false if the request must wait. */
@@ -213,6 +226,9 @@ final class DriverRequests {
     }
 
     long nanosUntilGathered(long nowNanos) {
+        if (hasMoreToPropose) {
+            return 0;
+        }
         return Math.min(
                 proposals.nanosUntilGathered(nowNanos),
                 held.isEmpty() && waiting.isEmpty() ? Long.MAX_VALUE : DriverHealth.POLL_NANOS);

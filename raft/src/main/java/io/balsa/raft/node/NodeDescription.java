@@ -15,6 +15,7 @@ import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
+import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ final class NodeDescription implements Cloneable {
     Executor executor = new CompletableFuture<Void>().defaultExecutor();
     TaskRunner taskRunner = TaskRunner.ownThreads();
     UnaryOperator<TaskRunner> wrapRunner = UnaryOperator.identity();
+    Function<byte[], SessionCommand> envelopes = ProposalQueue::envelopeOf;
     boolean daemon;
     Optional<HostMonitor> monitor = Optional.empty();
     Optional<SnapshotBudget> snapshotBudget = Optional.empty();

@@ -163,7 +163,8 @@ final class NodeMachinery {
                 membership,
                 hosting.heartbeats(),
                 vitals,
-                watch);
+                watch,
+                node.envelopes);
         driver = tasks.add(
                 driverSlot,
                 slot -> new RaftDriver(

@@ -69,8 +69,8 @@ class Proposal extends Request {
         each.accept(this);
     }
 
-    /** The timeout of its first command; 0 if it is unknown. */
-    long timeoutMillis() {
+    /** The timeout of one of its commands; 0 if it is unknown. */
+    long timeoutMillis(int position) {
         return timeoutMillis;
     }
 

@@ -36,6 +36,7 @@ final class ProposalBatcher {
     private final LeaderFence fence;
     private final AppendedProposals appendedProposals;
     private final ProposalDelay delay;
+    private final CommitWindow window;
     private final MutableLong lastRequestId;
     private final Runnable tick;
     /** The next batch. */
@@ -57,12 +58,14 @@ final class ProposalBatcher {
             LeaderFence fence,
             AppendedProposals appendedProposals,
             ProposalDelay delay,
+            CommitWindow window,
             MutableLong lastRequestId,
             Runnable tick) {
         this.core = core;
         this.fence = fence;
         this.appendedProposals = appendedProposals;
         this.delay = delay;
+        this.window = window;
         this.lastRequestId = lastRequestId;
         this.tick = tick;
     }
@@ -86,6 +89,7 @@ final class ProposalBatcher {
         waiting.add(proposal);
         waitingCommands += proposal.count();
         waitingBytes += proposal.bytes();
+        window.add(proposal.bytes());
     }
 
     int waitingCommands() {
@@ -136,6 +140,7 @@ final class ProposalBatcher {
         waitingBytes = 0;
         delay.went(together.size(), nowNanos);
         if (together.isEmpty()) {
+            window.rejected();
             return;
         }
         Proposed batch = new Proposed(lastRequestId.value + 1, together);
@@ -146,7 +151,13 @@ final class ProposalBatcher {
             // expire a lock while its holder still counts it as valid.
             tick.run();
         }
+        long lastIndex = core.lastIndex();
         core.step(new Input.Propose(batch.firstRequestId(), EntryType.COMMAND, commands, isUpkeep));
+        if (core.lastIndex() > lastIndex) {
+            window.appended(core.lastIndex(), nowNanos);
+        } else {
+            window.rejected();
+        }
     }
 
     private void trace(long firstIndex, List<Proposal> appended) {

@@ -9,17 +9,27 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The proposals that wait in front of a leader's log while its state is busy. Here they can still be rejected as not applied. The estimate of {@link
- * ApplyCost} only delays a proposal; it is rejected when its own timeout is nearly over. {@link Admission} limits their number. Used by the driver only.
+ * The proposals that wait in front of a leader's log, because its {@link CommitWindow} is full or its state is busy. Here they can still be rejected as
+ * not applied. The estimates only delay a proposal; it is rejected when its own timeout is nearly over. {@link Admission} limits their number. It has no
+ * clock, and is used by the driver only.
  *
- * <p>The oldest proposal and the most urgent one take turns. With equal timeouts that is the order of arrival. Otherwise an import with a long timeout
- * and online traffic each get up to half of the turns. A proposal overtakes only those that have more time than itself, and none of its own session.
+ * <p>No proposal overtakes one of its own session. Between sessions, every second turn goes to the most urgent proposal, so an import with a long timeout
+ * and online traffic each get up to half of the turns. The other turns depend on what is scarce:
+ *
+ * <ul>
+ *   <li><b>The log:</b> sessions get equal shares of its bytes, by fair queuing. Each proposal is tagged with the virtual time at which it would be done
+ *       if all sessions were served at once, and the lowest tag goes first. So a small command of a quiet session is next.
+ *   <li><b>The state:</b> the oldest proposal goes first, since bytes say nothing about the cost of a command.
+ * </ul>
  */
 final class ProposalQueue {
-    /** Clients of earlier versions send no timeout. They get their rejection before they give up an attempt, and retry. */
+    /** A client that sends no timeout gets its rejection by a busy state before it gives up an attempt, and retries. */
     private static final long ASSUMED_TIMEOUT_MILLIS = 2_500;
 
     private static final int MAX_SESSIONS = 16 << 10;
@@ -27,19 +37,47 @@ final class ProposalQueue {
     /** {@link #appended} can't store this value, and {@link #add} queues only sequence numbers above it. */
     private static final long NO_SEQUENCE = -1;
 
-    /** Stands for the envelope of commands without a session. They keep their order among each other. */
-    private static final SessionCommand PLAIN = new SessionCommand(false, 0, 0, 0, 0);
+    /** The sequence number of commands without a session, which keep the order of their arrival. */
+    private static final long UNNUMBERED = 0;
 
-    /** @param expiryNanos when it is too late to append it */
+    private static final SessionCommand PLAIN = new SessionCommand(false, 0, UNNUMBERED, 0, 0);
+
+    /** Small proposals may pass the most urgent one, with up to this part of its size together. */
+    private static final int OVERTAKING_DIVISOR = 8;
+
+    /** The timeouts in a run that waits as a whole differ from that of its first command by at most this part. */
+    private static final int TIMEOUT_SPREAD_DIVISOR = 100;
+
+    /**
+     * @param envelope that of its first command
+     * @param finishTag the virtual time at which it is done, in bytes
+     * @param expiryNanos when it is too late to append it, if it is in {@link #byExpiry}
+     */
     private record Waiting(
-            Proposal proposal, long arrival, long session, long sequence, long expiryNanos, long deadlineNanos) {
-        /** Sorts before the proposals of its session that have this sequence number or a higher one. */
-        Waiting bound(long atSequence) {
-            return new Waiting(proposal, 0, session, atSequence, 0, 0);
+            Proposal proposal,
+            SessionCommand envelope,
+            long arrival,
+            long arrivalNanos,
+            long finishTag,
+            long expiryNanos,
+            long deadlineNanos) {
+        long session() {
+            return envelope.session();
+        }
+
+        long sequence() {
+            return envelope.sequence();
+        }
+
+        /** A key for searches in {@link #bySession}. */
+        static Waiting key(long session, long sequence, long arrival) {
+            return new Waiting(null, new SessionCommand(false, session, sequence, 0, 0), arrival, 0, 0, 0, 0);
         }
     }
 
     private static final Comparator<Waiting> BY_ARRIVAL = Comparator.comparingLong(Waiting::arrival);
+    private static final Comparator<Waiting> BY_TAG =
+            Comparator.comparingLong(Waiting::finishTag).thenComparing(BY_ARRIVAL);
     private static final Comparator<Waiting> BY_EXPIRY = (one, other) -> one.expiryNanos == other.expiryNanos
             ? BY_ARRIVAL.compare(one, other)
             : Long.signum(one.expiryNanos - other.expiryNanos);
@@ -48,12 +86,29 @@ final class ProposalQueue {
             .thenComparing(BY_ARRIVAL);
 
     private final ApplyCost cost;
+    private final CommitWindow window;
+    private final Function<byte[], SessionCommand> envelopes;
+    private final LongConsumer waits;
     private final TreeSet<Waiting> byArrival = new TreeSet<>(BY_ARRIVAL);
-    private final TreeSet<Waiting> byExpiry = new TreeSet<>(BY_EXPIRY);
+    private final TreeSet<Waiting> byTag = new TreeSet<>(BY_TAG);
     private final TreeSet<Waiting> bySession = new TreeSet<>(BY_SESSION);
+
+    /** A proposal without a timeout is not here if it has met a full window: it would have waited in the log otherwise. */
+    private final TreeSet<Waiting> byExpiry = new TreeSet<>(BY_EXPIRY);
+
     private long arrivals;
+    private int waitingSessions;
+
+    /** The bytes that each waiting session has been due so far. */
+    private long virtualTime;
+
+    /** Whether the last proposal that had to wait did so for a state, and not for the window. */
+    private boolean isStateBusy;
 
     private boolean isUrgentTurn;
+
+    /** The bytes that have passed the most urgent proposal in its turn. */
+    private long overtakingBytes;
 
     /** Per session, the last command that has left for the log in its order. */
     private final Long2LongHashMap appended =
@@ -64,17 +119,44 @@ final class ProposalQueue {
     private long tightestNanos;
     private long behindTightest = Long.MAX_VALUE;
 
-    ProposalQueue(ApplyCost cost) {
+    /**
+     * @param envelopes see {@link RaftNode.Builder#envelopes}
+     * @param waits gets the time for which each proposal has waited here
+     */
+    ProposalQueue(ApplyCost cost, CommitWindow window, Function<byte[], SessionCommand> envelopes, LongConsumer waits) {
         this.cost = cost;
+        this.window = window;
+        this.envelopes = envelopes;
+        this.waits = waits;
+    }
+
+    /** The envelope of a group's command. All commands without one count as one session. */
+    static SessionCommand envelopeOf(byte[] command) {
+        return SessionCommand.isIn(command) ? SessionCommand.of(command) : PLAIN;
     }
 
     boolean isEmpty() {
         return byArrival.isEmpty();
     }
 
+    /** Notes that nothing may be appended until the state of a follower has caught up. */
+    void waitForFollower() {
+        isStateBusy = true;
+    }
+
     /** Whether a new proposal need not wait, while so many entries wait for the state. */
     boolean mayBypass(Proposal proposal, long backlog) {
-        return isEmpty() && (backlog < ApplyCost.MIN_BACKLOG || fits(proposal, backlog, timeoutNanos(proposal)));
+        return isEmpty()
+                && mayLeave(
+                        proposal, backlog < ApplyCost.MIN_BACKLOG || fits(proposal, backlog, timeoutNanos(proposal)));
+    }
+
+    private boolean mayLeave(Proposal proposal, boolean fitsState) {
+        if (fitsState && window.admits(proposal.bytes())) {
+            return true;
+        }
+        isStateBusy = !fitsState;
+        return false;
     }
 
     private boolean fits(Proposal proposal, long backlog, long remainingNanos) {
@@ -83,89 +165,188 @@ final class ProposalQueue {
     }
 
     private static long timeoutNanos(Proposal proposal) {
-        long millis = proposal.timeoutMillis();
+        long millis = proposal.timeoutMillis(0);
         return TimeUnit.MILLISECONDS.toNanos(millis == 0 ? ASSUMED_TIMEOUT_MILLIS : millis);
     }
 
-    private static SessionCommand envelopeOf(Proposal proposal) {
-        return SessionCommand.isIn(proposal.command(0)) ? SessionCommand.of(proposal.command(0)) : PLAIN;
+    /** @param bypass gets the commands that need not wait */
+    void add(Proposal proposal, long nowNanos, Consumer<Proposal> bypass) {
+        SessionCommand envelope = envelopes.apply(proposal.command(0));
+        if (proposal.count() > 1 && (isStateBusy || !mayWaitWhole(proposal, envelope))) {
+            proposal.separate(single -> add(single, nowNanos, bypass));
+        } else if (envelope.isOpen() || mayRepeatAtOnce(proposal, envelope)) {
+            // Neither costs the state anything.
+            bypass.accept(proposal);
+        } else {
+            enqueue(proposal, envelope, nowNanos);
+        }
     }
 
-    /** Adds a single command. Returns false if it need not wait, since it costs the state nothing: it opens a session, or is a duplicate. */
-    boolean add(Proposal proposal, long nowNanos) {
-        SessionCommand envelope = envelopeOf(proposal);
-        long session = envelope.session();
-        long sequence = envelope.sequence();
-        if (envelope.isOpen() || sequence <= appended.get(salted(session))) {
+    private boolean mayRepeatAtOnce(Proposal proposal, SessionCommand envelope) {
+        return isDuplicate(envelope)
+                && window.admits(proposal.bytes())
+                && lastUpTo(envelope.session(), envelope.sequence()) == null;
+    }
+
+    private boolean isDuplicate(SessionCommand envelope) {
+        return envelope.sequence() <= appended.get(salted(envelope.session()));
+    }
+
+    /** Whether a run has only new commands of one session, with about one timeout. Then the queue's cost is per run. */
+    private boolean mayWaitWhole(Proposal run, SessionCommand first) {
+        Waiting last = lastUpTo(first.session(), Long.MAX_VALUE);
+        boolean isRetry = first.sequence() != UNNUMBERED && last != null && last.sequence() >= first.sequence();
+        if (isRetry || first.isOpen() || isDuplicate(first)) {
             return false;
         }
-        long timeout = timeoutNanos(proposal);
-        // The time that it needs in the log: for the entries ahead of it, and at least for itself.
-        long margin =
-                Math.max(Math.min(timeout / 4, ApplyCost.MAX_QUEUE_NANOS), Math.min(timeout / 2, cost.nanosFor(1)));
-        Waiting waiting =
-                new Waiting(proposal, ++arrivals, session, sequence, nowNanos + timeout - margin, nowNanos + timeout);
-        Waiting earlier = bySession.lower(waiting);
-        if (earlier != null
-                && session != PLAIN.session()
-                && earlier.session == session
-                && earlier.sequence == sequence) {
-            // A client retries after a while without a response, and must not lose its place by that.
-            remove(earlier).answer(ApplyCost.REPLACED);
-            waiting = new Waiting(
-                    proposal, earlier.arrival, session, sequence, earlier.expiryNanos, earlier.deadlineNanos);
+        long millis = run.timeoutMillis(0);
+        long sequence = first.sequence();
+        for (int i = 1; i < run.count(); i++) {
+            SessionCommand next = envelopes.apply(run.command(i));
+            long spread = run.timeoutMillis(i) - millis;
+            if (next.isOpen()
+                    || next.session() != first.session()
+                    || next.sequence() < sequence
+                    || Math.abs(spread) > millis / TIMEOUT_SPREAD_DIVISOR) {
+                return false;
+            }
+            sequence = next.sequence();
         }
-        byArrival.add(waiting);
-        byExpiry.add(waiting);
-        bySession.add(waiting);
         return true;
     }
 
-    /** Removes the next proposal; null if there is none, or the backlog must shrink first. */
+    private void enqueue(Proposal proposal, SessionCommand envelope, long nowNanos) {
+        long timeout = timeoutNanos(proposal);
+        // The time that it needs in the log: for the entries ahead of it, and at least for itself.
+        long aheadNanos = isStateBusy ? ApplyCost.MAX_QUEUE_NANOS : 2 * window.targetNanos();
+        long margin = Math.max(Math.min(timeout / 4, aheadNanos), Math.min(timeout / 2, cost.nanosFor(1)));
+        long deadline = nowNanos + timeout;
+        boolean expires = isStateBusy || proposal.timeoutMillis(0) > 0;
+        Waiting earlier = lastUpTo(envelope.session(), envelope.sequence());
+        Waiting waiting;
+        if (earlier != null && isCopy(earlier, proposal, envelope)) {
+            // A client retries after a while without a response, and must not lose its place by that.
+            boolean hasExpiry = byExpiry.contains(earlier);
+            expires |= hasExpiry;
+            remove(earlier).answer(ApplyCost.REPLACED);
+            waiting = new Waiting(
+                    proposal,
+                    envelope,
+                    earlier.arrival,
+                    earlier.arrivalNanos,
+                    earlier.finishTag,
+                    hasExpiry ? earlier.expiryNanos : deadline - margin,
+                    hasExpiry ? earlier.deadlineNanos : deadline);
+        } else {
+            long finishTag = Math.max(virtualTime, earlier == null ? 0 : earlier.finishTag) + proposal.bytes();
+            waiting = new Waiting(proposal, envelope, ++arrivals, nowNanos, finishTag, deadline - margin, deadline);
+        }
+        waitingSessions += headOf(waiting) == null ? 1 : 0;
+        byArrival.add(waiting);
+        byTag.add(waiting);
+        bySession.add(waiting);
+        if (expires) {
+            byExpiry.add(waiting);
+        }
+    }
+
+    private static boolean isCopy(Waiting earlier, Proposal proposal, SessionCommand envelope) {
+        return envelope.sequence() != UNNUMBERED
+                && earlier.sequence() == envelope.sequence()
+                && earlier.proposal.count() == proposal.count();
+    }
+
+    /** The first waiting proposal of the same session; null if there is none. */
+    private Waiting headOf(Waiting any) {
+        Waiting head = bySession.ceiling(Waiting.key(any.session(), Long.MIN_VALUE, 0));
+        return head != null && head.session() == any.session() ? head : null;
+    }
+
+    /** The last waiting proposal of a session that has at most this sequence number; null if there is none. */
+    private Waiting lastUpTo(long session, long sequence) {
+        Waiting last = bySession.floor(Waiting.key(session, sequence, Long.MAX_VALUE));
+        return last != null && last.session() == session ? last : null;
+    }
+
+    /** Removes the next proposal; null if there is none, or the window or the backlog must shrink first. */
     Proposal poll(long backlog, long nowNanos) {
         if (isEmpty()) {
             behindTightest = Long.MAX_VALUE;
             appended.clear();
             return null;
         }
-        Waiting chosen = isUrgentTurn ? byExpiry.first() : byArrival.first();
-        Waiting next = bySession.ceiling(chosen.bound(Long.MIN_VALUE));
-        boolean isTightest = backlog <= behindTightest || next.deadlineNanos - tightestNanos <= 0;
-        long deadlineNanos = isTightest ? next.deadlineNanos : tightestNanos;
-        if (!fits(next.proposal, backlog, deadlineNanos - nowNanos)) {
+        Waiting regular = headOf(isStateBusy ? byArrival.first() : byTag.first());
+        Waiting urgent = isUrgentTurn && !byExpiry.isEmpty() ? headOf(byExpiry.first()) : null;
+        boolean overtakes = urgent != null
+                && !isStateBusy
+                && overtakingBytes + regular.proposal.bytes() <= urgent.proposal.bytes() / OVERTAKING_DIVISOR;
+        Waiting next = urgent == null || overtakes ? regular : urgent;
+        long ownNanos = byExpiry.contains(next) ? next.deadlineNanos : nowNanos + timeoutNanos(next.proposal);
+        boolean isTightest = backlog <= behindTightest || ownNanos - tightestNanos <= 0;
+        long deadlineNanos = isTightest ? ownNanos : tightestNanos;
+        if (!mayLeave(next.proposal, fits(next.proposal, backlog, deadlineNanos - nowNanos))) {
+            if (!isStateBusy) {
+                window.delayed(nowNanos);
+            }
             return null;
         }
         tightestNanos = deadlineNanos;
-        behindTightest = isTightest ? 0 : behindTightest + 1;
-        isUrgentTurn = !isUrgentTurn;
+        behindTightest = isTightest ? 0 : behindTightest + next.proposal.count();
+        isUrgentTurn = overtakes || !isUrgentTurn;
+        overtakingBytes = overtakes ? overtakingBytes + next.proposal.bytes() : 0;
+        advanceVirtualTime(next.proposal.bytes());
+        noteAppended(next);
+        waits.accept(nowNanos - next.arrivalNanos);
+        return remove(next);
+    }
+
+    /**
+     * The time advances by each session's share of the bytes, or sessions that never queue would starve the others. A large proposal counts only in
+     * part. Otherwise the time would pass the tags of other large ones, and a quiet session would wait for all of them.
+     */
+    private void advanceVirtualTime(long bytes) {
+        Waiting lowest = byTag.first();
+        virtualTime = Math.max(
+                virtualTime + 1 + Math.min(bytes, CommitWindow.MIN_BYTES) / waitingSessions,
+                lowest.finishTag - lowest.proposal.bytes());
+    }
+
+    private void noteAppended(Waiting next) {
         if (appended.size() >= MAX_SESSIONS) {
             appended.clear();
         }
-        if (next.session != PLAIN.session()) {
-            long last = appended.get(salted(next.session));
-            if (last == NO_SEQUENCE || envelopeOf(next.proposal).after() <= last) {
-                appended.put(salted(next.session), next.sequence);
-            }
+        long last = appended.get(salted(next.session()));
+        if (next.sequence() > Math.max(last, UNNUMBERED) && (last == NO_SEQUENCE || next.envelope.after() <= last)) {
+            int count = next.proposal.count();
+            SessionCommand end = count == 1 ? next.envelope : envelopes.apply(next.proposal.command(count - 1));
+            appended.put(salted(next.session()), end.sequence());
         }
-        return remove(next);
     }
 
     /** Rejects the proposals whose time is over. The later ones of their sessions name them as predecessors, so their clients must send them again. */
     void expire(long nowNanos) {
-        while (!isEmpty() && byExpiry.first().expiryNanos - nowNanos <= 0) {
+        while (!byExpiry.isEmpty() && byExpiry.first().expiryNanos - nowNanos <= 0) {
             Waiting late = byExpiry.first();
-            remove(late).answer(ApplyCost.OVERLOADED);
-            if (late.session != PLAIN.session()) {
-                List.copyOf(bySession.subSet(late.bound(late.sequence), late.bound(Long.MAX_VALUE)))
-                        .forEach(later -> remove(later).answer(ApplyCost.OVERLOADED));
+            reject(late, nowNanos);
+            if (late.sequence() != UNNUMBERED) {
+                Waiting from = Waiting.key(late.session(), late.sequence(), 0);
+                List.copyOf(bySession.subSet(from, Waiting.key(late.session(), Long.MAX_VALUE, Long.MAX_VALUE)))
+                        .forEach(later -> reject(later, nowNanos));
             }
         }
     }
 
+    private void reject(Waiting late, long nowNanos) {
+        waits.accept(nowNanos - late.arrivalNanos);
+        remove(late).answer(isStateBusy ? ApplyCost.OVERLOADED : ApplyCost.CONGESTED);
+    }
+
     private Proposal remove(Waiting waiting) {
         byArrival.remove(waiting);
+        byTag.remove(waiting);
         byExpiry.remove(waiting);
         bySession.remove(waiting);
+        waitingSessions -= headOf(waiting) == null ? 1 : 0;
         return waiting.proposal;
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -61,6 +62,11 @@ final class ProposalRun extends Proposal {
     @Override
     byte[] command(int position) {
         return commands.get(position).command();
+    }
+
+    @Override
+    long timeoutMillis(int position) {
+        return CommandTimeout.millisOf(commands.get(position).trace());
     }
 
     @Override

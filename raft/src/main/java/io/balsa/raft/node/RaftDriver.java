@@ -24,6 +24,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.Transport;
+import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -115,7 +117,8 @@ final class RaftDriver implements Task {
             MembershipWatch membership,
             Optional<HostHeartbeats.Replica> heartbeats,
             Vitals vitals,
-            DriverWatch watch) {}
+            DriverWatch watch,
+            Function<byte[], SessionCommand> envelopes) {}
 
     /**
      * @param wakeup signals this task
@@ -370,6 +373,11 @@ final class RaftDriver implements Task {
     /** The times for which this task could not run although it should have. */
     DurationListeners pauses() {
         return pauses;
+    }
+
+    /** See {@link DriverRequests#waits}. */
+    DurationListeners waits() {
+        return clients.waits();
     }
 
     /** Tells the core the time. This comes before other inputs, so that it knows first if the process was paused. */

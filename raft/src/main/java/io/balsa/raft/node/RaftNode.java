@@ -45,6 +45,7 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.port.Transport;
+import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
 import java.util.Collection;
@@ -434,6 +435,15 @@ public final class RaftNode implements RaftService, AutoCloseable {
     }
 
     /**
+     * Measures for how long commands wait in front of this leader's log, because its links, disks or state are busy.
+     *
+     * @param nanos called like the listener of {@link #onSync}, for each command that had to wait, or once for several that arrived together
+     */
+    public void onCommandWait(LongConsumer nanos) {
+        machinery.driver.waits().add(nanos);
+    }
+
+    /**
      * The members that this node has a connection to, and itself. A member counts as reachable until the first attempt to connect to it
      * has failed.
      */
@@ -758,6 +768,15 @@ public final class RaftNode implements RaftService, AutoCloseable {
         /** Adds the findings of the node's host to its own. Internal; Balsa's builders set it. */
         public Builder monitor(NodeHost value) {
             description.monitor = Optional.of((HostMonitor) value);
+            return this;
+        }
+
+        /**
+         * Reads the session and the sequence number of a command whose format is not that of a group, so that sessions can take turns at the leader's log.
+         * It must be quick, and accept any bytes. Internal; the coordination service sets it.
+         */
+        public Builder envelopes(Function<byte[], SessionCommand> value) {
+            description.envelopes = Objects.requireNonNull(value, "envelopes");
             return this;
         }
 

@@ -11,6 +11,7 @@ import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.RegisterService;
 import io.balsa.statemachine.proto.Transact;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.function.ToIntFunction;
  * @param stateBytes what it may add to the state, with a small result
  * @param resultBytes what the values that it reads may add to its result, if that is more than one small value
  * @param largeWrites the sizes of the large values that it may write, by key
+ * @param reads the values that it may read
  * @param session 0 if it has none
  * @param sequence its number in the session
  * @param acknowledged the last number whose result the client has acknowledged
@@ -34,6 +36,7 @@ record CommandCost(
         long stateBytes,
         long resultBytes,
         Map<String, Integer> largeWrites,
+        List<InFlightReads.Read> reads,
         long session,
         long sequence,
         long acknowledged) {
@@ -49,8 +52,8 @@ record CommandCost(
     private static final int ACKNOWLEDGED = Command.ACKNOWLEDGED_FIELD_NUMBER << 3;
 
     /** The cost of a run of commands that are all {@linkplain #isSmall small}. */
-    static CommandCost ofRun(long stateBytes) {
-        return new CommandCost(0, stateBytes, 0, Map.of(), 0, 0, 0);
+    static CommandCost ofRun(long stateBytes, List<InFlightReads.Read> reads) {
+        return new CommandCost(0, stateBytes, 0, Map.of(), reads, 0, 0, 0);
     }
 
     /** Whether it neither reads nor writes large values. Then it does not change the cost of the commands after it. */
@@ -90,18 +93,23 @@ record CommandCost(
                 }
             }
             if (!isComposite && command.length <= StateSizeLimit.SMALL_BYTES) {
-                return new CommandCost(format, stateBytes, 0, Map.of(), session, sequence, acknowledged);
+                return new CommandCost(format, stateBytes, 0, Map.of(), List.of(), session, sequence, acknowledged);
             }
             Command parsed = parse(command);
             Map<String, Integer> largeWrites = largeWritesOf(parsed);
-            long readBytes = readBytesOf(
-                    parsed, key -> Math.max(largeWrites.getOrDefault(key, 0), maxValueBytes.applyAsInt(key)));
+            List<InFlightReads.Read> reads = new ArrayList<>();
+            long readBytes = readBytesOf(parsed, key -> {
+                int bytes = Math.max(largeWrites.getOrDefault(key, 0), maxValueBytes.applyAsInt(key));
+                reads.add(new InFlightReads.Read(key, bytes));
+                return bytes;
+            });
             long resultBytes = readBytes > StateSizeLimit.SMALL_BYTES ? OBJECT_BYTES + readBytes : 0;
             stateBytes += objectBytesOf(parsed) + (resultBytes == 0 ? readBytes : 0);
-            return new CommandCost(format, stateBytes, resultBytes, largeWrites, session, sequence, acknowledged);
+            return new CommandCost(
+                    format, stateBytes, resultBytes, largeWrites, reads, session, sequence, acknowledged);
         } catch (IOException e) {
             // The state machine rejects it, which adds nothing.
-            return new CommandCost(FormatVersions.of(command), 0, 0, Map.of(), 0, 0, 0);
+            return new CommandCost(FormatVersions.of(command), 0, 0, Map.of(), List.of(), 0, 0, 0);
         }
     }
 

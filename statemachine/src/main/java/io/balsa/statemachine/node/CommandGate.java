@@ -17,6 +17,7 @@ import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.Demand;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -135,6 +136,7 @@ public final class CommandGate implements PartsService {
     private Optional<CommandCost> costOfRun(List<ClientRequest.Propose> commands) {
         long stateBytes = 0;
         long checkedFormat = 0;
+        List<InFlightReads.Read> reads = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
             CommandCost cost = room.costOf(commands.get(i).command());
             boolean isChecked = i > 0 && cost.format() == checkedFormat;
@@ -143,8 +145,11 @@ public final class CommandGate implements PartsService {
             }
             checkedFormat = cost.format();
             stateBytes += cost.stateBytes();
+            if (!cost.reads().isEmpty()) {
+                reads.addAll(cost.reads());
+            }
         }
-        return Optional.of(CommandCost.ofRun(stateBytes));
+        return Optional.of(CommandCost.ofRun(stateBytes, reads));
     }
 
     private Optional<ClientResponse> refusalOf(long format) {

@@ -9,6 +9,7 @@ final class InFlightCosts {
     private final AtomicLong stateBytes = new AtomicLong();
     private final AtomicLong resultBytes = new AtomicLong();
     private final Map<String, Writes> largeWrites = new ConcurrentHashMap<>();
+    private final InFlightReads reads = new InFlightReads();
 
     /** The large values that are being written to one key. */
     private record Writes(int count, int maxBytes) {
@@ -22,10 +23,28 @@ final class InFlightCosts {
 
     void add(CommandCost cost) {
         change(cost, 1);
+        if (!cost.reads().isEmpty()) {
+            reads.add(cost.reads());
+        }
     }
 
     void remove(CommandCost cost) {
         change(cost, -1);
+        if (!cost.reads().isEmpty()) {
+            reads.remove(cost.reads());
+        }
+    }
+
+    /** What a command would add to the results of the commands that it may overtake. */
+    long growthOfResultsBy(CommandCost cost) {
+        return cost.largeWrites().isEmpty() ? 0 : reads.growthBy(cost.largeWrites());
+    }
+
+    /** Counts {@link #growthOfResultsBy} for a command that goes to the leader's queue. */
+    void admitted(CommandCost cost) {
+        if (!cost.largeWrites().isEmpty()) {
+            reads.grow(cost.largeWrites());
+        }
     }
 
     private void change(CommandCost cost, int sign) {
@@ -43,7 +62,7 @@ final class InFlightCosts {
     }
 
     long resultBytes() {
-        return resultBytes.get();
+        return resultBytes.get() + reads.surplusBytes();
     }
 
     /** An upper bound of the large values that these commands write to a key; 0 if they write none. */

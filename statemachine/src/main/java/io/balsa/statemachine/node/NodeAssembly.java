@@ -158,6 +158,7 @@ final class NodeAssembly {
         RaftNode node =
                 parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
                         .stateMachine(new VerifiedMachine(stateMachine, verified))
+                        .envelopes(CommandEnvelopes::of)
                         .onRoleChange(description.roleListener)
                         .executor(ApplicationThreads.shared())
                         .daemon(description.daemon)

@@ -125,6 +125,7 @@ final class StateSizeLimit {
             inFlight.remove(cost);
             return rejected.apply(rejection.get());
         }
+        inFlight.admitted(cost);
         CompletableFuture<ClientResponse> response = leader.submit(propose);
         CompletableFuture<?> unused = response.whenComplete((result, failure) -> inFlight.remove(cost));
         return response;
@@ -172,7 +173,8 @@ final class StateSizeLimit {
             return Optional.of(new ClientResponse.Busy("the new leader is still applying earlier entries"));
         }
         long lasting = use.all() - use.largeResults() + mapBytes.getAsLong();
-        long bytesSoon = lasting + pendingState + Math.max(0, resultsSoon - resultReserve);
+        long bytesSoon =
+                lasting + pendingState + Math.max(0, resultsSoon + inFlight.growthOfResultsBy(cost) - resultReserve);
         return bytesSoon <= limit.bytes()
                 ? Optional.empty()
                 : rejectionBeyond(limit, command, cost, use, lasting, pendingState, bytesSoon);

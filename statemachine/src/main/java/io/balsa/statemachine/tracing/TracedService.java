@@ -1,6 +1,7 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
@@ -46,14 +47,17 @@ final class TracedService implements RaftService {
 
     @Override
     public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
-        return share == 0 && commands.stream().allMatch(command -> command.trace() == RequestTrace.NONE)
+        return share == 0 && commands.stream().allMatch(command -> !hasSpan(command.trace()))
                 ? service.submitAll(commands, responses)
                 : RaftService.super.submitAll(commands, responses);
     }
 
     private boolean isTraced(RequestTrace trace) {
-        return trace != RequestTrace.NONE
-                || (share > 0 && ThreadLocalRandom.current().nextDouble() < share);
+        return hasSpan(trace) || (share > 0 && ThreadLocalRandom.current().nextDouble() < share);
+    }
+
+    private static boolean hasSpan(RequestTrace trace) {
+        return trace != RequestTrace.NONE && !(trace instanceof CommandTimeout);
     }
 
     /** Requests of this process have the trace of their caller, which may be any implementation. */

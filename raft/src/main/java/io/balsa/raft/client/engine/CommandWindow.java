@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * limits. Owned by the loop.
  */
 public final class CommandWindow {
+    /** A command up to this size gets its turn at a busy leader quickly. */
+    public static final int SMALL_BYTES = 16 << 10;
     /**
      * The limits of the commands in flight.
      *

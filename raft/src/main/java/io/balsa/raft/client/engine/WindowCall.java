@@ -30,7 +30,7 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     long lastWrite;
     long lastOrdinary;
 
-    /** Whether the last response was that of an overloaded state. */
+    /** Whether the last response said that the command has waited too long for its turn. */
     boolean isOverloaded;
 
     private final CommandWindow window;
@@ -78,13 +78,28 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         return new ClientRequest.Propose(
                 entrant.encode(sequence, after, Math.min(window.acknowledged(), sequence - 1)),
                 isUpkeep,
-                CommandTimeout.attach(trace(), hasFixedTimeout() ? ReadCall.toMillis(remainingNanos) : 0));
+                CommandTimeout.attach(trace(), announcesTimeout() ? ReadCall.toMillis(remainingNanos) : 0));
+    }
+
+    /**
+     * Whether the leader learns when to reject the command as not applied. A timeout that progress restarts is known only for the first command. Even that
+     * names it only if it may wait for long, since earlier servers trace each command with a timeout.
+     */
+    private boolean announcesTimeout() {
+        return hasFixedTimeout()
+                || (isOrdered
+                        && earlier == null
+                        && entrant.hasTimeout()
+                        && (isRepeatable()
+                                ? isInDoubt() || isOverloaded
+                                : entrant.bytes() > CommandWindow.SMALL_BYTES));
     }
 
     @Override
     ClientResponse interpret(String address, ClientResponse response) {
         givesUp = false;
-        isOverloaded = response instanceof ClientResponse.Busy && response.equals(ApplyCost.OVERLOADED);
+        isOverloaded = response instanceof ClientResponse.Busy
+                && (response.equals(ApplyCost.OVERLOADED) || response.equals(ApplyCost.CONGESTED));
         if (response instanceof ClientResponse.Busy && response.equals(ApplyCost.REPLACED)) {
             order.reopen();
             dispatcher.loop().execute(window::startWaiting);
@@ -145,10 +160,14 @@ final class WindowCall extends Call<ClientResponse.Applied> {
 
     /** Whether it is certainly not applied, and would probably time out at a busy leader, with an unknown outcome. */
     boolean isTooLateForQueue() {
+        if (isInDoubt() || isInFlight()) {
+            return false;
+        }
+        noteProgress();
+        long restNanos = restNanos(dispatcher.nanoTime());
         return hasFixedTimeout()
-                && !isInDoubt()
-                && !isInFlight()
-                && restNanos(dispatcher.nanoTime()) < Math.min(QUEUE_NANOS, timeoutNanos / 2);
+                ? restNanos < Math.min(QUEUE_NANOS, timeoutNanos / 2)
+                : entrant.hasTimeout() && CallQueue.isTooLate(restNanos, timeoutNanos);
     }
 
     /** Fails the command, so that the leader's capacity goes to those that can still succeed. */

@@ -117,7 +117,7 @@ public final class Engine {
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the loop writes it.
     private void repair() {
         repairs++;
-        commands.withoutSession().end(REPAIRED);
+        commands.endWithoutSession(REPAIRED);
         sessions.repair();
         reads.repair();
         unfinished.abandonAll();
@@ -251,7 +251,7 @@ public final class Engine {
         }
         hasEnded = true;
         CompletableFuture<?> end = sessions.close(atTheCluster);
-        commands.withoutSession().end("the client was closed");
+        commands.endWithoutSession("the client was closed");
         reads.end();
         dependents.endAll();
         listeners.announce(SessionState.CLOSED);

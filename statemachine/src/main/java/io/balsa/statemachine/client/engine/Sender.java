@@ -34,14 +34,19 @@ public final class Sender {
     private final Capacity capacity = new Capacity("commands");
     private final Capacity upkeepCapacity = new Capacity("renewals and releases");
     // Owned by the loop.
-    private final CommandWindow withoutSession;
+    private final CommandWindow smallWithoutSession;
+    private final CommandWindow largeWithoutSession;
     private final YieldedRetries yielded;
 
     Sender(Engine engine) {
         this.engine = engine;
         this.yielded = new YieldedRetries(engine.loop());
-        this.withoutSession =
-                engine.newWindow(CommandWindow.Limits.WITHOUT_SESSION, CommandWindow.Guarantee.NONE, engine::hasEnded);
+        this.smallWithoutSession = newWindowWithoutSession(engine);
+        this.largeWithoutSession = newWindowWithoutSession(engine);
+    }
+
+    private static CommandWindow newWindowWithoutSession(Engine engine) {
+        return engine.newWindow(CommandWindow.Limits.WITHOUT_SESSION, CommandWindow.Guarantee.NONE, engine::hasEnded);
     }
 
     /** Sends a command until the request timeout. It is rejected at once if the commands that are not complete exceed their {@link Capacity}. */
@@ -169,8 +174,15 @@ public final class Sender {
 
     // ---- in the loop -----------------------------------------------------------------------------------------------
 
-    CommandWindow withoutSession() {
-        return withoutSession;
+    /** Such commands owe each other no order, and may be those of many HTTP clients. So small ones do not queue behind large ones. */
+    CommandWindow withoutSession(int bytes) {
+        return bytes > CommandWindow.SMALL_BYTES ? largeWithoutSession : smallWithoutSession;
+    }
+
+    /** Fails the commands that have no session. */
+    void endWithoutSession(String reason) {
+        smallWithoutSession.end(reason);
+        largeWithoutSession.end(reason);
     }
 
     YieldedRetries yielded() {

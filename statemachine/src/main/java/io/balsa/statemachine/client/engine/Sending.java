@@ -135,7 +135,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
             pause(restNanos(), this::givenUp);
             engine.sessions().whenOpen(this);
         } else {
-            engine.commands().withoutSession().add(this);
+            engine.commands().withoutSession(bytes).add(this);
         }
     }
 

@@ -27,6 +27,8 @@ import io.balsa.simulation.internal.machines.VirtualDuty;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.PowerLoss;
 import io.balsa.simulation.internal.world.World;
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.node.CommandEnvelopes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -477,8 +479,11 @@ public final class SimulatedNode {
             TaskRunner duties =
                     duty -> stallingClock.watch(duty, new VirtualDuty(world, this, duty, dutyRandom.split()));
             EmbeddingMachine application = machine.machine() instanceof EmbeddingMachine embedding ? embedding : null;
-            node = RaftNode.builder(id)
-                    .clusterId("simulation")
+            RaftNode.Builder builder = RaftNode.builder(id);
+            if (machine.machine() instanceof CoordinationStateMachine) {
+                builder.envelopes(CommandEnvelopes::of);
+            }
+            node = builder.clusterId("simulation")
                     .initialConfiguration(cluster.lists().listFor(SimulatedNode.this, joins))
                     .log(log)
                     .hardState(hardState)

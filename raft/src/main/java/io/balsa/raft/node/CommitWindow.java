@@ -1,0 +1,167 @@
+package io.balsa.raft.node;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds a leader's uncommitted log by time. No renewal can overtake an entry, so the log should hold only as much as keeps links and disks busy. The rest
+ * waits in {@link ProposalQueue}, where clients take turns.
+ *
+ * <p>The <em>target</em> is twice the time that a lone batch needs to commit, plus {@link #SLACK_NANOS}. The limit is what the group commits in that
+ * time. Each batch gives a sample of that rate, by Little's law: the bytes that were uncommitted with it, divided by its latency. A batch that meets the
+ * target can only raise the rate, since a light load says nothing about capacity. One that misses it lowers the rate, by at most half per round trip.
+ *
+ * <p>A batch is <em>lone</em> if less than {@link #MIN_BYTES} were ahead of its last proposal. So many bytes are always allowed. If the group becomes
+ * slower than the target, the limit therefore falls until batches are lone, and the target follows. A smaller change would go unnoticed under constant load, so
+ * a full window is drained every few seconds, as in TCP's BBR. These <em>probes</em> are aligned on the clock, or the groups of one host would
+ * take each other's queues for the latency of their link.
+ *
+ * <p>It has no clock, and is used by one driver.
+ */
+final class CommitWindow {
+    /** The least limit, which 256 small commands do not reach. */
+    static final long MIN_BYTES = 64 << 10;
+
+    /** Covers the jitter of a busy host. With 10 ms, many busy sessions lose a fifth of their rate. */
+    static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** A full window travels in at least so many batches, so that one is transferred while another is synced or acknowledged. */
+    private static final int MIN_BATCHES = 4;
+
+    /** A probe idles for about two lone latencies. The period is this many, rounded down to a power of two nanoseconds. */
+    private static final int LATENCIES_PER_PERIOD = 128;
+
+    private static final long MIN_PERIOD_NANOS = 1L << 31;
+    private static final long MAX_PERIOD_NANOS = 1L << 34;
+
+    /** @param loadBytes the uncommitted bytes when it was appended, including its own */
+    private record Batch(long lastIndex, long bytes, long loadBytes, boolean isLone, long appendedNanos) {}
+
+    /** In the order of their indexes. */
+    private final Deque<Batch> uncommitted = new ArrayDeque<>();
+
+    /** The term in which this server leads; 0 while it does not, and then nothing is limited. */
+    private long term;
+
+    /** The bytes of {@link #uncommitted} and of the next batch. */
+    private long bytes;
+
+    private long nextBatchBytes;
+    private boolean isNextBatchLone;
+
+    private double bytesPerNano;
+
+    /** Batches up to this index were appended under a higher rate, and do not lower it again. */
+    private long loweredThrough;
+
+    /** The smaller one of the last two samples, so that one pause does not raise the target. */
+    private long loneNanos;
+
+    private long lastSampleNanos;
+
+    private boolean isProbing;
+    private long probeBeganNanos;
+    private long nextProbeNanos;
+
+    /**
+     * Notes what has been committed.
+     *
+     * @param leaderTerm the term in which this server leads, or 0
+     */
+    void observe(long leaderTerm, long commitIndex, long nowNanos) {
+        if (leaderTerm != term) {
+            begin(leaderTerm, nowNanos);
+        }
+        while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= commitIndex) {
+            committed(uncommitted.peekFirst(), nowNanos);
+            bytes -= uncommitted.removeFirst().bytes;
+        }
+    }
+
+    /** Another leadership may use other links, so nothing that was measured holds. */
+    private void begin(long leaderTerm, long nowNanos) {
+        term = leaderTerm;
+        uncommitted.clear();
+        bytes = nextBatchBytes;
+        bytesPerNano = 0;
+        loweredThrough = 0;
+        loneNanos = 0;
+        lastSampleNanos = 0;
+        endProbe(nowNanos);
+    }
+
+    private void committed(Batch batch, long nowNanos) {
+        long latencyNanos = Math.max(1, nowNanos - batch.appendedNanos);
+        if (batch.isLone) {
+            // A probe goes on after a much higher sample, since only a second one counts.
+            boolean endsProbe =
+                    isProbing && batch.appendedNanos - probeBeganNanos >= 0 && 2 * latencyNanos <= 3 * lastSampleNanos;
+            loneNanos = Math.min(lastSampleNanos, latencyNanos);
+            lastSampleNanos = latencyNanos;
+            if (endsProbe) {
+                endProbe(nowNanos);
+            }
+        }
+        double sample = batch.loadBytes / (double) latencyNanos;
+        if (latencyNanos <= targetNanos()) {
+            bytesPerNano = Math.max(bytesPerNano, sample);
+        } else if (batch.lastIndex > loweredThrough && sample < bytesPerNano) {
+            bytesPerNano = Math.max(bytesPerNano / 2, sample);
+            loweredThrough = uncommitted.peekLast().lastIndex;
+        }
+    }
+
+    private void endProbe(long nowNanos) {
+        long periodNanos = Long.highestOneBit(
+                Math.max(MIN_PERIOD_NANOS, Math.min(MAX_PERIOD_NANOS, LATENCIES_PER_PERIOD * loneNanos)));
+        isProbing = false;
+        nextProbeNanos = (nowNanos & -periodNanos) + periodNanos;
+    }
+
+    /** Notes that proposals wait for this window. */
+    void delayed(long nowNanos) {
+        if (!isProbing && nowNanos - nextProbeNanos >= 0) {
+            isProbing = true;
+            probeBeganNanos = nowNanos;
+        }
+    }
+
+    /** For how long an entry should stay uncommitted at most. */
+    long targetNanos() {
+        return 2 * loneNanos + SLACK_NANOS;
+    }
+
+    private long limitBytes() {
+        return isProbing ? 0 : (long) (bytesPerNano * (double) targetNanos());
+    }
+
+    /** Whether a proposal of this size may join the next batch. */
+    boolean admits(long proposalBytes) {
+        return term == 0 || bytes < MIN_BYTES || bytes + proposalBytes <= limitBytes();
+    }
+
+    /** Whether the next batch should leave before it takes more of the proposals that wait. */
+    boolean isBatchFull() {
+        return term != 0 && nextBatchBytes >= Math.max(MIN_BYTES, limitBytes() / MIN_BATCHES);
+    }
+
+    /** Adds a proposal to the next batch. */
+    void add(long proposalBytes) {
+        isNextBatchLone = bytes < MIN_BYTES;
+        bytes += proposalBytes;
+        nextBatchBytes += proposalBytes;
+    }
+
+    /** Notes that the next batch is in the log, up to this index. */
+    void appended(long lastIndex, long nowNanos) {
+        uncommitted.addLast(new Batch(lastIndex, nextBatchBytes, bytes, isNextBatchLone, nowNanos));
+        nextBatchBytes = 0;
+    }
+
+    /** Notes that nothing of the next batch has entered the log. */
+    void rejected() {
+        bytes -= nextBatchBytes;
+        nextBatchBytes = 0;
+    }
+}

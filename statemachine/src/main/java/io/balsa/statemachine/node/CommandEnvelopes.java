@@ -1,0 +1,51 @@
+package io.balsa.statemachine.node;
+
+import com.google.protobuf.CodedInputStream;
+import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.statemachine.proto.Command;
+import java.io.IOException;
+
+/** Tells a leader's queue whose command it has, so that sessions take turns. Public for the simulator. */
+public final class CommandEnvelopes {
+    private static final int SESSION = Command.SESSION_FIELD_NUMBER << 3;
+    private static final int SEQUENCE = Command.SEQUENCE_FIELD_NUMBER << 3;
+    private static final int AFTER = Command.AFTER_FIELD_NUMBER << 3;
+    private static final int SESSION_CHECK = Command.SESSION_CHECK_FIELD_NUMBER << 3;
+
+    /** Commands without a session share a turn with those that have a quarter to four times their size, and all below this size share one. */
+    private static final int SMALLEST_CLASS_BYTES = 512;
+
+    private CommandEnvelopes() {}
+
+    /** Reads the header of a command. Anything else counts as a command without a session; the state machine rejects it later. */
+    public static SessionCommand of(byte[] command) {
+        long session = 0;
+        long sequence = 0;
+        long after = 0;
+        long check = 0;
+        try {
+            CodedInputStream input = CodedInputStream.newInstance(command);
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                switch (tag) {
+                    case SESSION -> session = input.readUInt64();
+                    case SEQUENCE -> sequence = input.readUInt64();
+                    case AFTER -> after = input.readUInt64();
+                    case SESSION_CHECK -> check = input.readUInt32();
+                    default -> input.skipField(tag);
+                }
+            }
+        } catch (IOException malformed) {
+            return withoutSession(command);
+        }
+        // An ID is easy to guess. With the check, no client can displace the commands of another.
+        return session == 0 || sequence <= 0
+                ? withoutSession(command)
+                : new SessionCommand(false, session ^ (check << Integer.SIZE), sequence, after, 0);
+    }
+
+    /** Nothing tells their senders apart, and they owe each other no order. So small ones pass large ones. */
+    private static SessionCommand withoutSession(byte[] command) {
+        int sizeClass = Integer.numberOfLeadingZeros(command.length / SMALLEST_CLASS_BYTES) / 2;
+        return new SessionCommand(false, Long.MIN_VALUE + sizeClass, 0, 0, 0);
+    }
+}

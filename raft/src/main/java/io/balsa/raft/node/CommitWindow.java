@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * target can only raise the rate, since a light load says nothing about capacity. One that misses it lowers the rate, by at most half per round trip.
  *
  * <p>A batch is <em>lone</em> if less than {@link #MIN_BYTES} were ahead of its last proposal. So many bytes are always allowed. If the group becomes
- * slower than the target, the limit therefore falls until batches are lone, and the target follows. A smaller change would go unnoticed under constant load, so
- * a full window is drained every few seconds, as in TCP's BBR. These <em>probes</em> are aligned on the clock, or the groups of one host would
+ * slower than the target, the limit therefore falls until batches are lone, and the target follows. Other changes would go unnoticed under constant load, so
+ * a busy window is drained every few seconds, as in TCP's BBR. These <em>probes</em> are aligned on the clock, or the groups of one host would
  * take each other's queues for the latency of their link.
  *
  * <p>It has no clock, and is used by one driver.
@@ -29,7 +29,7 @@ final class CommitWindow {
     /** A full window travels in at least so many batches, so that one is transferred while another is synced or acknowledged. */
     private static final int MIN_BATCHES = 4;
 
-    /** A probe idles for about two lone latencies. The period is this many, rounded down to a power of two nanoseconds. */
+    /** A probe idles for about two lone latencies. So the period doubles from probe to probe, while it stays below this many. */
     private static final int LATENCIES_PER_PERIOD = 128;
 
     private static final long MIN_PERIOD_NANOS = 1L << 31;
@@ -64,6 +64,9 @@ final class CommitWindow {
     private long probeBeganNanos;
     private long nextProbeNanos;
 
+    /** A power of two, so that longer periods end together with shorter ones. */
+    private long periodNanos;
+
     /**
      * Notes what has been committed.
      *
@@ -88,20 +91,17 @@ final class CommitWindow {
         loweredThrough = 0;
         loneNanos = 0;
         lastSampleNanos = 0;
-        endProbe(nowNanos);
+        isProbing = false;
+        planProbe(MIN_PERIOD_NANOS, nowNanos);
     }
 
     private void committed(Batch batch, long nowNanos) {
         long latencyNanos = Math.max(1, nowNanos - batch.appendedNanos);
         if (batch.isLone) {
-            // A probe goes on after a much higher sample, since only a second one counts.
-            boolean endsProbe =
-                    isProbing && batch.appendedNanos - probeBeganNanos >= 0 && 2 * latencyNanos <= 3 * lastSampleNanos;
-            loneNanos = Math.min(lastSampleNanos, latencyNanos);
-            lastSampleNanos = latencyNanos;
-            if (endsProbe) {
-                endProbe(nowNanos);
-            }
+            sampleLone(latencyNanos, nowNanos);
+        } else if (latencyNanos > SLACK_NANOS && !isProbing && nowNanos - nextProbeNanos >= 0) {
+            isProbing = true;
+            probeBeganNanos = nowNanos;
         }
         double sample = batch.loadBytes / (double) latencyNanos;
         if (latencyNanos <= targetNanos()) {
@@ -112,19 +112,26 @@ final class CommitWindow {
         }
     }
 
-    private void endProbe(long nowNanos) {
-        long periodNanos = Long.highestOneBit(
-                Math.max(MIN_PERIOD_NANOS, Math.min(MAX_PERIOD_NANOS, LATENCIES_PER_PERIOD * loneNanos)));
-        isProbing = false;
-        nextProbeNanos = (nowNanos & -periodNanos) + periodNanos;
+    private void sampleLone(long latencyNanos, long nowNanos) {
+        // A probe goes on after a much higher sample, since only a second one counts.
+        boolean endsProbe =
+                isProbing && latencyNanos <= nowNanos - probeBeganNanos && 2 * latencyNanos <= 3 * lastSampleNanos;
+        long previousNanos = loneNanos;
+        loneNanos = Math.min(lastSampleNanos, latencyNanos);
+        lastSampleNanos = latencyNanos;
+        isProbing &= !endsProbe;
+        if (loneNanos > 2 * previousNanos) {
+            // The cause may be transient, and a target that is too high keeps itself up.
+            planProbe(MIN_PERIOD_NANOS, nowNanos);
+        } else if (endsProbe) {
+            long wantedNanos = Math.min(2 * periodNanos, Long.highestOneBit(LATENCIES_PER_PERIOD * loneNanos));
+            planProbe(Math.max(MIN_PERIOD_NANOS, Math.min(MAX_PERIOD_NANOS, wantedNanos)), nowNanos);
+        }
     }
 
-    /** Notes that proposals wait for this window. */
-    void delayed(long nowNanos) {
-        if (!isProbing && nowNanos - nextProbeNanos >= 0) {
-            isProbing = true;
-            probeBeganNanos = nowNanos;
-        }
+    private void planProbe(long newPeriodNanos, long nowNanos) {
+        periodNanos = newPeriodNanos;
+        nextProbeNanos = (nowNanos & -periodNanos) + periodNanos;
     }
 
     /** For how long an entry should stay uncommitted at most. */

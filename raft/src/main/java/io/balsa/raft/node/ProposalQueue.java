@@ -285,9 +285,6 @@ final class ProposalQueue {
         boolean isTightest = backlog <= behindTightest || ownNanos - tightestNanos <= 0;
         long deadlineNanos = isTightest ? ownNanos : tightestNanos;
         if (!mayLeave(next.proposal, fits(next.proposal, backlog, deadlineNanos - nowNanos))) {
-            if (!isStateBusy) {
-                window.delayed(nowNanos);
-            }
             return null;
         }
         tightestNanos = deadlineNanos;

@@ -1,0 +1,134 @@
+package io.balsa.raft.node;
+
+import static io.balsa.raft.node.CommitWindow.MIN_BYTES;
+import static io.balsa.raft.node.CommitWindow.SLACK_NANOS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The rules of the window, one by one. {@code SimulatedBulkWritesTest} shows what they do together. */
+class CommitWindowTest {
+    private static final long MILLI = 1_000_000;
+    private static final int VALUE = 100_000;
+
+    private final CommitWindow window = new CommitWindow();
+    private long term = 1;
+    private long lastIndex;
+
+    /** The clock may be negative. */
+    private long nowNanos = -(1L << 40);
+
+    @BeforeEach
+    void lead() {
+        commitAfter(0);
+    }
+
+    @Test
+    void aNewLeaderAdmitsTheMinimumAndOneProposalOfAnySize() {
+        window.add(MIN_BYTES - 1);
+        assertThat(window.admits(1 << 20)).isTrue();
+
+        window.add(1);
+        assertThat(window.admits(1)).isFalse();
+    }
+
+    @Test
+    void aFollowerDelaysNothing() {
+        append();
+        term = 0;
+        window.observe(term, 0, nowNanos);
+        window.add(8 << 20);
+
+        assertThat(window.admits(VALUE)).isTrue();
+        assertThat(window.isBatchFull()).isFalse();
+    }
+
+    @Test
+    void theLimitIsWhatCommitsInTwiceTheLoneLatencyAndTheSlack() {
+        learn(10);
+
+        assertThat(window.targetNanos()).isEqualTo(20 * MILLI + SLACK_NANOS);
+        assertThat(fill()).isEqualTo(4);
+    }
+
+    @Test
+    void aLightLoadDoesNotLowerTheLimit() {
+        learn(10);
+        window.add(100);
+        window.appended(++lastIndex, nowNanos);
+        commitAfter(10);
+
+        assertThat(fill()).isEqualTo(4);
+    }
+
+    @Test
+    void aPauseHalvesTheLimitOnceAndDoesNotRaiseTheTarget() {
+        learn(1);
+        assertThat(fill()).isEqualTo(27);
+
+        commitAfter(2_000);
+
+        assertThat(window.targetNanos()).isEqualTo(2 * MILLI + SLACK_NANOS);
+        assertThat(fill()).isEqualTo(13);
+    }
+
+    @Test
+    void aBusyWindowIsDrainedFromTimeToTimeUntilTwoLoneBatchesAgree() {
+        learn(1);
+        nowNanos += 3_000 * MILLI;
+        assertThat(fill()).isEqualTo(27);
+        commitAfter(26);
+        assertThat(fill()).isOne();
+        commitAfter(100);
+        assertThat(fill()).isOne();
+        commitAfter(100);
+
+        assertThat(window.targetNanos()).isEqualTo(200 * MILLI + SLACK_NANOS);
+        assertThat(fill()).isGreaterThan(27);
+    }
+
+    @Test
+    void aRejectedBatchFreesItsBytes() {
+        window.add(VALUE);
+        window.rejected();
+
+        assertThat(fill()).isOne();
+    }
+
+    @Test
+    void theNextLeadershipStartsFromTheMinimum() {
+        learn(1);
+        fill();
+
+        window.observe(++term, 0, nowNanos);
+
+        assertThat(fill()).isOne();
+    }
+
+    private void learn(long loneMillis) {
+        for (int i = 0; i < 2; i++) {
+            append();
+            commitAfter(loneMillis);
+        }
+    }
+
+    /** Appends as many values as the window admits, and returns their number. */
+    private int fill() {
+        int count = 0;
+        for (; window.admits(VALUE); count++) {
+            append();
+        }
+        return count;
+    }
+
+    private void append() {
+        window.add(VALUE);
+        window.appended(++lastIndex, nowNanos);
+    }
+
+    private void commitAfter(long millis) {
+        nowNanos += millis * MILLI;
+        window.observe(term, lastIndex, nowNanos);
+    }
+}

@@ -1,0 +1,211 @@
+package io.balsa.raft.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.health.ApplyCost;
+import io.balsa.raft.health.CommandTimeout;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.sessions.SessionCommand;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The order in which proposals leave the queue while the log is scarce. */
+class ProposalQueueTest {
+    private static final long MILLI = 1_000_000;
+    private static final int LARGE = 256 << 10;
+    private static final int SMALL = 100;
+    private static final long NO_TIMEOUT = 0;
+    private static final long QUIET = 99;
+
+    private final RequestTable table = new RequestTable(new Budget("commands", 100_000, Long.MAX_VALUE));
+    private final CommitWindow window = new CommitWindow();
+    private final List<Long> waits = new ArrayList<>();
+    private final ProposalQueue queue =
+            new ProposalQueue(new ApplyCost(), window, ProposalQueue::envelopeOf, waits::add);
+    private final Map<Long, Long> sequences = new HashMap<>();
+    private long nowNanos;
+
+    @BeforeEach
+    void fillWindow() {
+        window.observe(1, 0, nowNanos);
+        window.add(CommitWindow.MIN_BYTES);
+    }
+
+    @Test
+    void nothingLeavesWhileTheWindowIsFull() {
+        Proposal proposal = add(1, SMALL, NO_TIMEOUT);
+        nowNanos += 7 * MILLI;
+
+        assertThat(queue.poll(0, nowNanos)).isNull();
+        assertThat(poll()).isSameAs(proposal);
+        assertThat(waits).containsExactly(7 * MILLI);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {NO_TIMEOUT, 5_000})
+    void aQuietSessionIsNextAtAnyPointOfARoundOfTwentyWriters(long timeoutMillis) {
+        LongStream.range(0, 40).forEach(i -> add(1 + i % 20, LARGE, timeoutMillis));
+
+        for (int left = 40; left > 0; left--) {
+            Proposal quiet = add(QUIET, SMALL, timeoutMillis);
+            assertThat(poll()).as("with %d large ones left", left).isSameAs(quiet);
+            assertThat(sessionOf(poll())).isNotEqualTo(QUIET);
+        }
+    }
+
+    @Test
+    void sessionsGetEqualBytesWhateverTheSizeOfTheirCommands() {
+        LongStream.range(0, 10).forEach(i -> add(1, 50_000, NO_TIMEOUT));
+        LongStream.range(0, 100).forEach(i -> add(2, 5_000, NO_TIMEOUT));
+
+        assertThat(pollSessions(55)).filteredOn(session -> session == 1).hasSize(5);
+    }
+
+    @Test
+    void aSessionThatNeverQueuesDoesNotStarveALargeCommand() {
+        Proposal large = add(1, 100_000, NO_TIMEOUT);
+
+        List<Proposal> left = new ArrayList<>();
+        for (int i = 0; i < 250; i++) {
+            add(QUIET, 1_000, NO_TIMEOUT);
+            left.add(poll());
+        }
+
+        assertThat(left).contains(large);
+    }
+
+    @Test
+    void everySecondTurnGoesToTheEarliestDeadline() {
+        LongStream.range(0, 50).forEach(i -> add(1 + i % 10, 10_000, 60_000));
+        LongStream.range(0, 10).forEach(i -> add(QUIET, 10_000, 1_000));
+
+        assertThat(pollSessions(20)).filteredOn(session -> session == QUIET).hasSize(10);
+    }
+
+    @Test
+    void noCommandOvertakesOneOfItsSession() {
+        Random random = new Random(1);
+        Map<Long, Long> last = new HashMap<>();
+        for (int i = 0; i < 5_000; i++) {
+            if (queue.isEmpty() || random.nextInt(100) < 52) {
+                add(1 + random.nextInt(5), 1 << random.nextInt(16), random.nextInt(3) * 10_000L);
+            } else {
+                SessionCommand left = SessionCommand.of(poll().command(0));
+                assertThat(left.sequence()).isEqualTo(last.merge(left.session(), 1L, Long::sum));
+            }
+        }
+    }
+
+    @Test
+    void aCommandWithoutATimeoutWaitsAsItWouldInTheLog() {
+        Proposal proposal = add(1, LARGE, NO_TIMEOUT);
+
+        nowNanos += 60_000 * MILLI;
+        queue.expire(nowNanos);
+
+        assertThat(poll()).isSameAs(proposal);
+    }
+
+    @Test
+    void aCommandIsRejectedJustBeforeItsDeadlineWithTheLaterOnesOfItsSession() {
+        List<Proposal> late = List.of(add(1, LARGE, 5_000), add(1, SMALL, NO_TIMEOUT));
+        Proposal other = add(2, LARGE, NO_TIMEOUT);
+
+        queue.expire(4_900 * MILLI);
+        assertThat(late).noneMatch(Proposal::isAnswered);
+        queue.expire(4_990 * MILLI);
+
+        assertThat(late).allMatch(proposal -> ApplyCost.CONGESTED.equals(proposal.getNow(null)));
+        assertThat(poll()).isSameAs(other);
+    }
+
+    @Test
+    void aRetryKeepsThePlaceOfItsFirstAttemptAndBringsItsTimeout() {
+        Proposal first = add(1, LARGE, NO_TIMEOUT);
+        add(2, LARGE, NO_TIMEOUT);
+        Proposal expiring = add(3, LARGE, NO_TIMEOUT);
+        sequences.clear();
+
+        Proposal retry = add(1, LARGE, 3_000);
+        Proposal late = add(3, LARGE, 1_000);
+        queue.expire(1_000 * MILLI);
+
+        assertThat(List.of(first, expiring)).allMatch(proposal -> ApplyCost.REPLACED.equals(proposal.getNow(null)));
+        assertThat(late.getNow(null)).isEqualTo(ApplyCost.CONGESTED);
+        assertThat(poll()).isSameAs(retry);
+    }
+
+    @Test
+    void aRunOfOneSessionWaitsWhole() {
+        addRun(command(1, SMALL, 5_000), command(1, SMALL, 5_001));
+
+        assertThat(poll().count()).isEqualTo(2);
+    }
+
+    @Test
+    void aRunOfSeveralSessionsOrTimeoutsIsSeparated() {
+        addRun(command(1, SMALL, NO_TIMEOUT), command(2, SMALL, NO_TIMEOUT));
+        addRun(command(3, SMALL, 60_000), command(3, SMALL, 1_000));
+
+        assertThat(pollSessions(4)).containsExactlyInAnyOrder(1L, 2L, 3L, 3L);
+    }
+
+    private ClientRequest.Propose command(long session, int bytes, long timeoutMillis) {
+        long sequence = sequences.merge(session, 1L, Long::sum);
+        return new ClientRequest.Propose(
+                SessionCommand.encode(session, sequence, sequence - 1, sequence - 1, new byte[bytes]),
+                false,
+                CommandTimeout.attach(RequestTrace.NONE, timeoutMillis));
+    }
+
+    private Proposal add(long session, int bytes, long timeoutMillis) {
+        return add(new Proposal(command(session, bytes, timeoutMillis), table));
+    }
+
+    private void addRun(ClientRequest.Propose... commands) {
+        List<ClientResponse> responses = new ArrayList<>();
+        add(new ProposalRun(List.of(commands), LeaderFence.NONE, (first, some) -> responses.addAll(some), table));
+        assertThat(responses).isEmpty();
+    }
+
+    private Proposal add(Proposal proposal) {
+        assertThat(queue.mayBypass(proposal, 0)).isFalse();
+        assertThat(table.tryAdmit(
+                        proposal,
+                        admitted -> queue.add(admitted, nowNanos, bypassing -> {
+                            throw new AssertionError("it has not waited");
+                        })))
+                .isTrue();
+        return proposal;
+    }
+
+    /** Opens the window for one proposal. */
+    private Proposal poll() {
+        window.rejected();
+        Proposal next = queue.poll(0, nowNanos);
+        window.add(CommitWindow.MIN_BYTES);
+        return next;
+    }
+
+    private List<Long> pollSessions(int count) {
+        return Stream.generate(this::poll)
+                .limit(count)
+                .map(ProposalQueueTest::sessionOf)
+                .toList();
+    }
+
+    private static long sessionOf(Proposal proposal) {
+        return SessionCommand.of(proposal.command(0)).session();
+    }
+}

@@ -22,7 +22,6 @@ import io.balsa.statemachine.proto.UpdateCounter;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -393,7 +392,9 @@ final class StateSizeLimit {
         };
     }
 
+    /** With one decimal. A formatter would be most of the cost of a rejection, and a flood gets many. */
     private static String mebibytes(long bytes) {
-        return String.format(Locale.ROOT, "%.1f", bytes / (double) (1 << 20));
+        long tenths = Math.round(bytes * 10.0 / (1 << 20));
+        return tenths / 10 + "." + tenths % 10;
     }
 }

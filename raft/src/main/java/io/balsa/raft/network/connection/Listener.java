@@ -74,6 +74,7 @@ public final class Listener {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        channel.config().setRecvByteBufAllocator(new ReadQuota(System::nanoTime));
                         listener.add(channel);
                         initializer.accept(channel);
                     }

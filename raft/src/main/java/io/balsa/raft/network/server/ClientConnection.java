@@ -3,6 +3,7 @@ package io.balsa.raft.network.server;
 import io.balsa.raft.heap.CoalescedTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.IdleCheck;
+import io.balsa.raft.network.connection.ReadQuota;
 import io.balsa.raft.network.connection.RefusalLog;
 import io.balsa.raft.network.wire.ClientCodec;
 import io.balsa.raft.network.wire.CommonFrames;
@@ -83,6 +84,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     private ChannelHandlerContext context;
     private ResponseWriter writer;
+    private ReadQuota quota;
+    /** The frames that the current turn of this connection has brought. */
+    private int framesOfTurn;
     /** The request that is arriving; null if there is none. */
     private IncomingFrame incoming;
     /** The commands of the current read that the service does not have yet; null if there are none. */
@@ -127,6 +131,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     @Override
     public void handlerAdded(ChannelHandlerContext newContext) {
         context = newContext;
+        quota = ReadQuota.enforceOn(context.channel());
         writer = new ResponseWriter(
                 context, capacity.responses(), window, limits.maxUnsentBytes(), this::advanceWaiting);
         FrameDecoder frames = context.pipeline().get(FrameDecoder.class);
@@ -169,6 +174,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     /** @param gathered null if the frame has arrived in one read */
     private void read(byte[] content, int size, IncomingFrame gathered) throws MalformedFrameException {
+        framesOfTurn++;
         CommonFrames.Numbered<ClientRequest> common = CommonFrames.readRequest(content, size);
         if (common != null) {
             serve(common.id(), common.content(), size, gathered);
@@ -284,6 +290,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     @Override
     public void channelReadComplete(ChannelHandlerContext sameContext) {
         submitGathered();
+        quota.endTurn(framesOfTurn);
+        framesOfTurn = 0;
         context.fireChannelReadComplete();
     }
 

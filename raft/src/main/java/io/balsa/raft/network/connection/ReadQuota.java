@@ -1,0 +1,125 @@
+package io.balsa.raft.network.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.util.UncheckedBooleanSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits how much of one connection an event loop reads before it serves the others. Netty reads up to a MiB, which may be thousands of requests. On a
+ * slow host, a few such clients would keep all keep-alives waiting for longer than a session lives. So a turn lasts about {@link #TURN_NANOS}: its reads
+ * stop then, and become smaller if a single one takes longer. Used on the event loop.
+ */
+// Netty's own allocators return the deprecated type of handle.
+@SuppressWarnings("deprecation")
+public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
+    /** Longer than a time slice of the kernel, so that a busy host rarely shrinks the reads. */
+    static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    static final int MIN_BYTES = 1 << 10;
+    static final int INITIAL_BYTES = 8 << 10;
+
+    /** Netty's limits, of one read and of the reads in a turn. */
+    static final int MAX_BYTES = 64 << 10;
+
+    private static final int MAX_READS = 16;
+
+    /** Smaller reads would not shorten a turn with fewer requests. */
+    private static final int MIN_REQUESTS = 8;
+
+    private final LongSupplier clock;
+    private boolean isEnforced;
+
+    /** The size of a read. Below {@link #MAX_BYTES}, a turn also ends after so many bytes. */
+    private int limitBytes = MAX_BYTES;
+
+    // Of the current turn.
+    private long beganNanos;
+    private int readBytes;
+
+    ReadQuota(LongSupplier clock) {
+        this.clock = clock;
+        maxMessagesPerRead(MAX_READS);
+    }
+
+    /** Applies the quota of a connection that a {@link Listener} has accepted. For any other, the result has no effect. */
+    public static ReadQuota enforceOn(Channel channel) {
+        ReadQuota quota = channel.config().getRecvByteBufAllocator() instanceof ReadQuota own
+                ? own
+                : new ReadQuota(System::nanoTime);
+        quota.isEnforced = true;
+        quota.limitBytes = INITIAL_BYTES;
+        quota.beganNanos = quota.clock.getAsLong();
+        return quota;
+    }
+
+    /** Called when all requests of a turn have been passed on. */
+    public void endTurn(int requests) {
+        if (requests < MIN_REQUESTS && readBytes < limitBytes) {
+            return;
+        }
+        long nanos = clock.getAsLong() - beganNanos;
+        if (requests < MIN_REQUESTS || (nanos < TURN_NANOS / 2 && readBytes >= limitBytes)) {
+            limitBytes = Math.min(MAX_BYTES, 2 * limitBytes);
+        } else if (nanos > TURN_NANOS) {
+            limitBytes = (int) Math.max(MIN_BYTES, Math.min(limitBytes, readBytes * TURN_NANOS / nanos));
+        }
+    }
+
+    private boolean isTurnOver() {
+        return isEnforced
+                && readBytes >= limitBytes
+                && (limitBytes < MAX_BYTES || clock.getAsLong() - beganNanos > TURN_NANOS);
+    }
+
+    @Override
+    public Handle newHandle() {
+        return new LimitedHandle((ExtendedHandle) super.newHandle());
+    }
+
+    private final class LimitedHandle extends DelegatingHandle implements ExtendedHandle {
+        private final ExtendedHandle adaptive;
+
+        LimitedHandle(ExtendedHandle adaptive) {
+            super(adaptive);
+            this.adaptive = adaptive;
+        }
+
+        @Override
+        public void reset(ChannelConfig config) {
+            super.reset(config);
+            beganNanos = isEnforced ? clock.getAsLong() : 0;
+            readBytes = 0;
+        }
+
+        @Override
+        public int guess() {
+            return Math.min(super.guess(), limitBytes);
+        }
+
+        @Override
+        public ByteBuf allocate(ByteBufAllocator allocator) {
+            return allocator.ioBuffer(guess());
+        }
+
+        @Override
+        public void lastBytesRead(int bytes) {
+            super.lastBytesRead(bytes);
+            readBytes += Math.max(0, bytes);
+        }
+
+        @Override
+        public boolean continueReading() {
+            return super.continueReading() && !isTurnOver();
+        }
+
+        @Override
+        public boolean continueReading(UncheckedBooleanSupplier mayHaveMore) {
+            return adaptive.continueReading(mayHaveMore) && !isTurnOver();
+        }
+    }
+}

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -147,6 +148,42 @@ class AdmissionTest {
         assertThat(responses.get(19).join())
                 .isInstanceOfSatisfying(ClientResponse.Busy.class, busy -> assertThat(busy.reason())
                         .contains("results", "3.0 MiB", "a retry can succeed"));
+    }
+
+    /** Sessions take turns at the log, so the write may be applied before the reads that were admitted earlier. */
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void aLargeValueCountsForTheReadsInFlightThatItMayOvertake(boolean isTransaction, boolean isRun) {
+        Client reader = new Client();
+        Client writer = new Client();
+        for (String key : List.of("a", "b")) {
+            List<Attempt> reads = IntStream.range(0, 6)
+                    .mapToObj(i -> reader.number(isTransaction ? read(key) : mismatch(key)))
+                    .toList();
+            if (isRun) {
+                gate.submitAll(
+                        reads.stream()
+                                .map(read -> new ClientRequest.Propose(read.command))
+                                .toList(),
+                        (first, some) -> {});
+            } else {
+                reads.forEach(Attempt::send);
+            }
+        }
+
+        // The results of one key fit, but not those of both.
+        assertThat(writer.number(put("a", MIB)).send()).isNotDone();
+        Attempt second = writer.number(put("b", MIB));
+        assertThat(second.send().getNow(null))
+                .isInstanceOfSatisfying(ClientResponse.Busy.class, busy -> assertThat(busy.reason())
+                        .contains("their results would fill", "a retry can succeed"));
+        applyAll();
+
+        // This fills the state, so nothing of the reads may still count.
+        assertThat(second.send()).isNotDone();
+        for (int i = 0; i < 5; i++) {
+            assertThat(writer.number(put("other" + i, MIB)).send()).isNotDone();
+        }
     }
 
     @Test

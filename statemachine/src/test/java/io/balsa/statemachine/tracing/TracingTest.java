@@ -6,16 +6,23 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.RequestTrace;
 import io.balsa.statemachine.access.Demands;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.node.NodeMetrics;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestTimeouts;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
@@ -23,6 +30,7 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -238,6 +246,58 @@ class TracingTest {
             SpanData call = awaitCall(1);
             assertThat(call.getName()).isEqualTo("balsa kv get");
         }
+    }
+
+    @Test
+    void theStageQueueLastsUntilTheLogHasCapacity() {
+        try (LocalCluster cluster =
+                LocalCluster.start(3, node -> node.tracing(nodes).electionTimeout(Duration.ofSeconds(5)))) {
+            CoordinationNode leader = cluster.node(cluster.awaitLeader(PATIENCE));
+            SimpleMeterRegistry registry = new SimpleMeterRegistry();
+            new NodeMetrics(leader).bindTo(registry);
+            Gauge pending = registry.get("balsa.requests.pending")
+                    .tag("kind", "command")
+                    .gauge();
+            try (StateClient client = leader.withoutSession(options())) {
+                client.keyValues().put("before", VALUE);
+                cluster.ids().stream()
+                        .filter(id -> !id.equals(leader.id().name()))
+                        .forEach(cluster::cutOff);
+                CompletableFuture<Long> large = client.keyValues().putAsync("large", new byte[1 << 20]);
+                await().until(() -> pending.value() == 1);
+                CompletableFuture<?>[] put = new CompletableFuture<?>[1];
+                inSpan(() -> put[0] = client.keyValues().putAsync("k", VALUE));
+                await().until(() -> pending.value() == 2);
+                long arrivedNanos = System.nanoTime();
+                await().during(Duration.ofMillis(100)).until(() -> pending.value() == 2);
+                long heldNanos = System.nanoTime() - arrivedNanos;
+                cluster.heal();
+                CompletableFuture.allOf(large, put[0]).join();
+
+                assertThat(spans.below(spans.below(awaitCall(1)).get(0)))
+                        .filteredOn(stage -> stage.getName().equals("queue"))
+                        .singleElement()
+                        .satisfies(queue -> assertThat(queue.getEndEpochNanos() - queue.getStartEpochNanos())
+                                .isGreaterThanOrEqualTo(heldNanos));
+            }
+        }
+    }
+
+    @Test
+    void aCommandThatNamesItsTimeoutIsNotTracedForThat() {
+        ClientRequest.Propose command =
+                new ClientRequest.Propose(VALUE, false, CommandTimeout.attach(RequestTrace.NONE, 5_000));
+        List<ClientRequest> passed = new ArrayList<>();
+        RaftService traced = nodes.before(NodeId.of("n1"), request -> {
+            passed.add(request);
+            return CompletableFuture.completedFuture(new ClientResponse.Applied(1, VALUE));
+        });
+
+        traced.submit(command).join();
+        traced.submitAll(List.of(command, command), (first, some) -> {});
+
+        // A traced command would carry its trace in place of the timeout.
+        assertThat(passed).hasSize(3).allSatisfy(request -> assertThat(request).isSameAs(command));
     }
 
     @Test

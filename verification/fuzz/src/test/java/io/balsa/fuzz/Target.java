@@ -18,6 +18,7 @@ import io.balsa.raft.storage.snapshot.SnapshotFileDecoder;
 import io.balsa.simulation.history.HistoryDecoder;
 import io.balsa.statemachine.CommandDecoder;
 import io.balsa.statemachine.DemandDecoder;
+import io.balsa.statemachine.EnvelopeDecoder;
 import io.balsa.statemachine.QueryDecoder;
 import io.balsa.statemachine.SnapshotDecoder;
 import io.balsa.statemachine.session.AnswerDecoder;
@@ -40,6 +41,7 @@ public enum Target {
     GROUP_SESSIONS,
     COMMAND,
     DEMAND,
+    ENVELOPE,
     QUERY,
     ANSWER,
     SNAPSHOT,
@@ -66,6 +68,7 @@ public enum Target {
             Map.entry(GROUP_SESSIONS, new GroupSessionsDecoder()),
             Map.entry(COMMAND, new CommandDecoder()),
             Map.entry(DEMAND, new DemandDecoder()),
+            Map.entry(ENVELOPE, new EnvelopeDecoder()),
             Map.entry(QUERY, new QueryDecoder()),
             Map.entry(ANSWER, new AnswerDecoder()),
             Map.entry(SNAPSHOT, new SnapshotDecoder()),

@@ -1,0 +1,92 @@
+package io.balsa.raft.network.connection;
+
+import static io.balsa.raft.network.connection.ReadQuota.MAX_BYTES;
+import static io.balsa.raft.network.connection.ReadQuota.MIN_BYTES;
+import static io.balsa.raft.network.connection.ReadQuota.TURN_NANOS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads a connection that always has more bytes, as Netty's event loop does. */
+// The loop uses the deprecated type of handle.
+@SuppressWarnings("deprecation")
+class ReadQuotaTest {
+    private static final int REQUEST_BYTES = 100;
+    private static final int NETTYS_TURN_BYTES = 16 * MAX_BYTES;
+
+    private long nowNanos;
+    private final ReadQuota quota = new ReadQuota(() -> nowNanos);
+    private final RecvByteBufAllocator.Handle handle = quota.newHandle();
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+
+    ReadQuotaTest() {
+        channel.config().setRecvByteBufAllocator(quota);
+    }
+
+    @AfterEach
+    void close() {
+        channel.finishAndReleaseAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 20_000, 200_000})
+    void aTurnOfAFloodTakesAboutItsQuota(long nanosPerRequest) {
+        assertThat(ReadQuota.enforceOn(channel)).isSameAs(quota);
+
+        long bytes = settle(REQUEST_BYTES, nanosPerRequest);
+
+        assertThat(bytes / REQUEST_BYTES * nanosPerRequest).isBetween(TURN_NANOS / 2, 5 * TURN_NANOS / 4);
+    }
+
+    @Test
+    void readsGrowAgainWhenTheHostIsFast() {
+        ReadQuota.enforceOn(channel);
+        assertThat(settle(REQUEST_BYTES, TURN_NANOS)).isEqualTo(MIN_BYTES);
+
+        assertThat(settle(REQUEST_BYTES, 100)).isEqualTo(NETTYS_TURN_BYTES);
+    }
+
+    @Test
+    void largeRequestsKeepLargeReadsOnASlowHost() {
+        ReadQuota.enforceOn(channel);
+
+        assertThat(settle(MAX_BYTES, 10 * TURN_NANOS)).isEqualTo(MAX_BYTES);
+    }
+
+    @Test
+    void theConnectionOfAPeerIsNotLimited() {
+        turn(REQUEST_BYTES, TURN_NANOS);
+
+        assertThat(turn(REQUEST_BYTES, TURN_NANOS)).isEqualTo(NETTYS_TURN_BYTES);
+    }
+
+    /** Returns the bytes of the last of several turns. */
+    private int settle(int requestBytes, long nanosPerRequest) {
+        int bytes = 0;
+        for (int i = 0; i < 10; i++) {
+            bytes = turn(requestBytes, nanosPerRequest);
+            quota.endTurn(bytes / requestBytes);
+        }
+        return bytes;
+    }
+
+    private int turn(int requestBytes, long nanosPerRequest) {
+        int bytes = 0;
+        handle.reset(channel.config());
+        do {
+            int read = handle.guess();
+            handle.attemptedBytesRead(read);
+            handle.lastBytesRead(read);
+            handle.incMessagesRead(1);
+            bytes += read;
+            nowNanos += read * nanosPerRequest / requestBytes;
+        } while (handle.continueReading());
+        handle.readComplete();
+        return bytes;
+    }
+}

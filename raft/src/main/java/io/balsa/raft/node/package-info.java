@@ -15,7 +15,7 @@
  * </ul>
  *
  * <p>A command takes this way: {@code RaftNode.submit}, {@code Admission}, {@code RequestTable}, {@code RaftDriver}, {@code
- * ProposalBatcher}, the core, {@code LogWriter} and the transport, the core again, {@code Applier}, {@code AppendedProposals}.
+ * ProposalQueue} if it must wait for its turn, {@code ProposalBatcher}, the core, {@code LogWriter} and the transport, the core again, {@code Applier}, {@code AppendedProposals}.
  *
  * <p>A command can meet three limits, and the refusal ({@link io.balsa.raft.port.ClientResponse.Busy}) names the one that it met:
  *
@@ -46,7 +46,7 @@
  *       {@code PromiseRecord}
  *   <dt>Commands
  *   <dd>{@code Proposal}, {@code ProposalRun}, {@code ProposalQueue}, {@code ProposalBatcher}, {@code ProposalDelay},
- *       {@code AppendedProposals}, {@code Backpressure}, {@code LeaderFence}
+ *       {@code CommitWindow}, {@code AppendedProposals}, {@code Backpressure}, {@code LeaderFence}
  *   <dt>The state machine
  *   <dd>{@code Applier}, {@code AppliedState}
  *   <dt>Reads

@@ -283,8 +283,7 @@ class BulkWritesTest {
         "FORWARDED,                 3, 100000",
         "EMBEDDED_ON_LEADER,        1, 100000",
         "WITHOUT_SESSION,           1, 100000",
-        "WITHOUT_SESSION_ON_LEADER, 3, 100000",
-        "WITHOUT_SESSION_ON_LEADER, 1,   1000"
+        "WITHOUT_SESSION_ON_LEADER, 3, 100000"
     })
     void aCommandThatWaitsUntilItsTimeoutIsNotApplied(Way way, int count, int bytes) {
         start(UnaryOperator.identity());

@@ -82,17 +82,18 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     }
 
     /**
-     * Whether the leader learns when to reject the command as not applied. A timeout that progress restarts is known only for the first command. Even that
-     * names it only if it may wait for long, since earlier servers trace each command with a timeout.
+     * Whether the leader learns when to reject the command as not applied. Earlier servers of the coordination service
+     * trace each command that names its timeout, so only those name it that may wait for long.
      */
     private boolean announcesTimeout() {
-        return hasFixedTimeout()
-                || (isOrdered
-                        && earlier == null
-                        && entrant.hasTimeout()
-                        && (isRepeatable()
-                                ? isInDoubt() || isOverloaded
-                                : entrant.bytes() > CommandWindow.SMALL_BYTES));
+        if (hasFixedTimeout()) {
+            return true;
+        }
+        // The later commands of a session are rejected with its first one, which is retried before its time is over.
+        return entrant.hasTimeout()
+                && (isRepeatable()
+                        ? isOrdered && earlier == null && (isInDoubt() || isOverloaded)
+                        : entrant.bytes() > CommandWindow.SMALL_BYTES);
     }
 
     @Override

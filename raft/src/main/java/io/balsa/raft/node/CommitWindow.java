@@ -60,6 +60,9 @@ final class CommitWindow {
 
     private long lastSampleNanos;
 
+    /** Batches up to this index were in flight with the last sample, so a pause may have hit them too. */
+    private long sampledThrough;
+
     private boolean isProbing;
     private long probeBeganNanos;
     private long nextProbeNanos;
@@ -91,15 +94,17 @@ final class CommitWindow {
         loweredThrough = 0;
         loneNanos = 0;
         lastSampleNanos = 0;
+        sampledThrough = 0;
         isProbing = false;
         planProbe(MIN_PERIOD_NANOS, nowNanos);
     }
 
     private void committed(Batch batch, long nowNanos) {
         long latencyNanos = Math.max(1, nowNanos - batch.appendedNanos);
-        if (batch.isLone) {
+        if (batch.isLone && batch.lastIndex > sampledThrough) {
+            sampledThrough = uncommitted.peekLast().lastIndex;
             sampleLone(latencyNanos, nowNanos);
-        } else if (latencyNanos > SLACK_NANOS && !isProbing && nowNanos - nextProbeNanos >= 0) {
+        } else if (!batch.isLone && latencyNanos > SLACK_NANOS && !isProbing && nowNanos - nextProbeNanos >= 0) {
             isProbing = true;
             probeBeganNanos = nowNanos;
         }
@@ -117,11 +122,13 @@ final class CommitWindow {
         boolean endsProbe =
                 isProbing && latencyNanos <= nowNanos - probeBeganNanos && 2 * latencyNanos <= 3 * lastSampleNanos;
         long previousNanos = loneNanos;
+        long previousTargetNanos = targetNanos();
         loneNanos = Math.min(lastSampleNanos, latencyNanos);
         lastSampleNanos = latencyNanos;
         isProbing &= !endsProbe;
         if (loneNanos > 2 * previousNanos) {
-            // The cause may be transient, and a target that is too high keeps itself up.
+            // The cause may be transient. So the limit must prove itself, and a probe follows soon.
+            bytesPerNano *= (double) previousTargetNanos / (double) targetNanos();
             planProbe(MIN_PERIOD_NANOS, nowNanos);
         } else if (endsProbe) {
             long wantedNanos = Math.min(2 * periodNanos, Long.highestOneBit(LATENCIES_PER_PERIOD * loneNanos));
@@ -153,7 +160,7 @@ final class CommitWindow {
         return term != 0 && nextBatchBytes >= Math.max(MIN_BYTES, limitBytes() / MIN_BATCHES);
     }
 
-    /** Adds a proposal to the next batch. */
+    /** Adds a proposal to the next batch. Upkeep must not count: it is never delayed, so it could keep the window full. */
     void add(long proposalBytes) {
         isNextBatchLone = bytes < MIN_BYTES;
         bytes += proposalBytes;
@@ -162,7 +169,9 @@ final class CommitWindow {
 
     /** Notes that the next batch is in the log, up to this index. */
     void appended(long lastIndex, long nowNanos) {
-        uncommitted.addLast(new Batch(lastIndex, nextBatchBytes, bytes, isNextBatchLone, nowNanos));
+        if (nextBatchBytes > 0) {
+            uncommitted.addLast(new Batch(lastIndex, nextBatchBytes, bytes, isNextBatchLone, nowNanos));
+        }
         nextBatchBytes = 0;
     }
 

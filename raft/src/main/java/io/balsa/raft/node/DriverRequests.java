@@ -116,8 +116,8 @@ final class DriverRequests {
             }
             if (request instanceof Proposal proposal) {
                 if (proposal.isUpkeep()) {
-                    proposals.add(proposal, now);
-                } else if (!waitsForFollower && waiting.mayBypass(proposal, backlog())) {
+                    waiting.addUpkeep(proposal, now, atOnce -> proposals.add(atOnce, now));
+                } else if (!waitsForFollower && waiting.tryBypass(proposal, backlog())) {
                     propose(proposal, now);
                 } else {
                     waiting.add(proposal, now, atOnce -> propose(atOnce, now));

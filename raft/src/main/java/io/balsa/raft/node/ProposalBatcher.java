@@ -89,7 +89,9 @@ final class ProposalBatcher {
         waiting.add(proposal);
         waitingCommands += proposal.count();
         waitingBytes += proposal.bytes();
-        window.add(proposal.bytes());
+        if (!proposal.isUpkeep()) {
+            window.add(proposal.bytes());
+        }
     }
 
     int waitingCommands() {

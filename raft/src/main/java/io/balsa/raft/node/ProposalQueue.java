@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.MutableLong;
 
 /**
  * The proposals that wait in front of a leader's log, because its {@link CommitWindow} is full or its state is busy. Here they can still be rejected as
@@ -34,13 +36,16 @@ final class ProposalQueue {
 
     private static final int MAX_SESSIONS = 16 << 10;
 
-    /** {@link #appended} can't store this value, and {@link #add} queues only sequence numbers above it. */
+    /** {@link #appended} can't store this value, and gets only positive sequence numbers. */
     private static final long NO_SEQUENCE = -1;
 
     /** The sequence number of commands without a session, which keep the order of their arrival. */
     private static final long UNNUMBERED = 0;
 
     private static final SessionCommand PLAIN = new SessionCommand(false, 0, UNNUMBERED, 0, 0);
+
+    /** The least time that a rejection is given to reach its client, unless the timeout is short. */
+    private static final long MIN_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Small proposals may pass the most urgent one, with up to this part of its size together. */
     private static final int OVERTAKING_DIVISOR = 8;
@@ -50,6 +55,7 @@ final class ProposalQueue {
 
     /**
      * @param envelope that of its first command
+     * @param arrival unique; a run also owns the next numbers, one per command
      * @param finishTag the virtual time at which it is done, in bytes
      * @param expiryNanos when it is too late to append it, if it is in {@link #byExpiry}
      */
@@ -144,14 +150,15 @@ final class ProposalQueue {
         isStateBusy = true;
     }
 
-    /** Whether a new proposal need not wait, while so many entries wait for the state. */
-    boolean mayBypass(Proposal proposal, long backlog) {
+    /** Whether a new proposal need not wait, while so many entries wait for the state. If it must, this notes for what. */
+    boolean tryBypass(Proposal proposal, long backlog) {
         return isEmpty()
-                && mayLeave(
+                && tryLeave(
                         proposal, backlog < ApplyCost.MIN_BACKLOG || fits(proposal, backlog, timeoutNanos(proposal)));
     }
 
-    private boolean mayLeave(Proposal proposal, boolean fitsState) {
+    /** Notes in {@link #isStateBusy} why a proposal can't leave. */
+    private boolean tryLeave(Proposal proposal, boolean fitsState) {
         if (fitsState && window.admits(proposal.bytes())) {
             return true;
         }
@@ -182,6 +189,25 @@ final class ProposalQueue {
         }
     }
 
+    /**
+     * Upkeep passes the queue, unless it names a predecessor and its session has earlier commands here. Clients of earlier versions send a release as upkeep
+     * while their writes are in flight.
+     */
+    void addUpkeep(Proposal upkeep, long nowNanos, Consumer<Proposal> bypass) {
+        if (isEmpty() || IntStream.range(0, upkeep.count()).noneMatch(i -> followsWaiting(upkeep.command(i)))) {
+            bypass.accept(upkeep);
+        } else if (upkeep.count() > 1) {
+            upkeep.separate(single -> addUpkeep(single, nowNanos, bypass));
+        } else {
+            enqueue(upkeep, envelopes.apply(upkeep.command(0)), nowNanos);
+        }
+    }
+
+    private boolean followsWaiting(byte[] command) {
+        SessionCommand envelope = envelopes.apply(command);
+        return envelope.after() > 0 && lastUpTo(envelope.session(), envelope.after()) != null;
+    }
+
     private boolean mayRepeatAtOnce(Proposal proposal, SessionCommand envelope) {
         return isDuplicate(envelope)
                 && window.admits(proposal.bytes())
@@ -195,7 +221,7 @@ final class ProposalQueue {
     /** Whether a run has only new commands of one session, with about one timeout. Then the queue's cost is per run. */
     private boolean mayWaitWhole(Proposal run, SessionCommand first) {
         Waiting last = lastUpTo(first.session(), Long.MAX_VALUE);
-        boolean isRetry = first.sequence() != UNNUMBERED && last != null && last.sequence() >= first.sequence();
+        boolean isRetry = first.sequence() != UNNUMBERED && last != null && lastSequenceOf(last) >= first.sequence();
         if (isRetry || first.isOpen() || isDuplicate(first)) {
             return false;
         }
@@ -218,13 +244,15 @@ final class ProposalQueue {
     private void enqueue(Proposal proposal, SessionCommand envelope, long nowNanos) {
         long timeout = timeoutNanos(proposal);
         // The time that it needs in the log: for the entries ahead of it, and at least for itself.
-        long aheadNanos = isStateBusy ? ApplyCost.MAX_QUEUE_NANOS : 2 * window.targetNanos();
+        long aheadNanos =
+                isStateBusy ? ApplyCost.MAX_QUEUE_NANOS : Math.max(MIN_MARGIN_NANOS, 2 * window.targetNanos());
         long margin = Math.max(Math.min(timeout / 4, aheadNanos), Math.min(timeout / 2, cost.nanosFor(1)));
         long deadline = nowNanos + timeout;
         boolean expires = isStateBusy || proposal.timeoutMillis(0) > 0;
+        separateRetriedRun(envelope);
         Waiting earlier = lastUpTo(envelope.session(), envelope.sequence());
         Waiting waiting;
-        if (earlier != null && isCopy(earlier, proposal, envelope)) {
+        if (earlier != null && envelope.sequence() != UNNUMBERED && earlier.sequence() == envelope.sequence()) {
             // A client retries after a while without a response, and must not lose its place by that.
             boolean hasExpiry = byExpiry.contains(earlier);
             expires |= hasExpiry;
@@ -239,8 +267,41 @@ final class ProposalQueue {
                     hasExpiry ? earlier.deadlineNanos : deadline);
         } else {
             long finishTag = Math.max(virtualTime, earlier == null ? 0 : earlier.finishTag) + proposal.bytes();
-            waiting = new Waiting(proposal, envelope, ++arrivals, nowNanos, finishTag, deadline - margin, deadline);
+            waiting = new Waiting(proposal, envelope, arrivals, nowNanos, finishTag, deadline - margin, deadline);
+            arrivals += proposal.count();
         }
+        insert(waiting, expires);
+    }
+
+    /** The commands of a run keep its place, so that their retries can replace them. */
+    private void separateRetriedRun(SessionCommand retry) {
+        Waiting run = retry.sequence() == UNNUMBERED ? null : lastUpTo(retry.session(), retry.sequence());
+        if (run == null || run.proposal.count() == 1 || lastSequenceOf(run) < retry.sequence()) {
+            return;
+        }
+        boolean expires = byExpiry.contains(run);
+        MutableLong arrival = new MutableLong(run.arrival);
+        remove(run)
+                .separate(single -> insert(
+                        new Waiting(
+                                single,
+                                envelopes.apply(single.command(0)),
+                                arrival.getAndIncrement(),
+                                run.arrivalNanos,
+                                run.finishTag,
+                                run.expiryNanos,
+                                run.deadlineNanos),
+                        expires));
+    }
+
+    private long lastSequenceOf(Waiting waiting) {
+        int count = waiting.proposal.count();
+        return count == 1
+                ? waiting.sequence()
+                : envelopes.apply(waiting.proposal.command(count - 1)).sequence();
+    }
+
+    private void insert(Waiting waiting, boolean expires) {
         waitingSessions += headOf(waiting) == null ? 1 : 0;
         byArrival.add(waiting);
         byTag.add(waiting);
@@ -248,12 +309,6 @@ final class ProposalQueue {
         if (expires) {
             byExpiry.add(waiting);
         }
-    }
-
-    private static boolean isCopy(Waiting earlier, Proposal proposal, SessionCommand envelope) {
-        return envelope.sequence() != UNNUMBERED
-                && earlier.sequence() == envelope.sequence()
-                && earlier.proposal.count() == proposal.count();
     }
 
     /** The first waiting proposal of the same session; null if there is none. */
@@ -284,7 +339,7 @@ final class ProposalQueue {
         long ownNanos = byExpiry.contains(next) ? next.deadlineNanos : nowNanos + timeoutNanos(next.proposal);
         boolean isTightest = backlog <= behindTightest || ownNanos - tightestNanos <= 0;
         long deadlineNanos = isTightest ? ownNanos : tightestNanos;
-        if (!mayLeave(next.proposal, fits(next.proposal, backlog, deadlineNanos - nowNanos))) {
+        if (!tryLeave(next.proposal, fits(next.proposal, backlog, deadlineNanos - nowNanos))) {
             return null;
         }
         tightestNanos = deadlineNanos;
@@ -314,9 +369,7 @@ final class ProposalQueue {
         }
         long last = appended.get(salted(next.session()));
         if (next.sequence() > Math.max(last, UNNUMBERED) && (last == NO_SEQUENCE || next.envelope.after() <= last)) {
-            int count = next.proposal.count();
-            SessionCommand end = count == 1 ? next.envelope : envelopes.apply(next.proposal.command(count - 1));
-            appended.put(salted(next.session()), end.sequence());
+            appended.put(salted(next.session()), lastSequenceOf(next));
         }
     }
 

@@ -85,7 +85,20 @@ class CommitWindowTest {
         commitAfter(100);
 
         assertThat(window.targetNanos()).isEqualTo(200 * MILLI + SLACK_NANOS);
-        assertThat(fill()).isGreaterThan(27);
+        assertThat(fill()).isGreaterThan(1);
+    }
+
+    @Test
+    void twoBatchesInOnePauseAreOneSample() {
+        learn(1);
+        for (int i = 0; i < 2; i++) {
+            window.add(100);
+            window.appended(++lastIndex, nowNanos);
+        }
+
+        commitAfter(3_000);
+
+        assertThat(window.targetNanos()).isEqualTo(2 * MILLI + SLACK_NANOS);
     }
 
     @Test

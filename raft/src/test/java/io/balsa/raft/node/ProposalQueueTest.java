@@ -34,6 +34,7 @@ class ProposalQueueTest {
     private final ProposalQueue queue =
             new ProposalQueue(new ApplyCost(), window, ProposalQueue::envelopeOf, waits::add);
     private final Map<Long, Long> sequences = new HashMap<>();
+    private final List<ClientResponse> responsesOfRuns = new ArrayList<>();
     private long nowNanos;
 
     @BeforeEach
@@ -122,9 +123,9 @@ class ProposalQueueTest {
         List<Proposal> late = List.of(add(1, LARGE, 5_000), add(1, SMALL, NO_TIMEOUT));
         Proposal other = add(2, LARGE, NO_TIMEOUT);
 
-        queue.expire(4_900 * MILLI);
+        queue.expire(4_700 * MILLI);
         assertThat(late).noneMatch(Proposal::isAnswered);
-        queue.expire(4_990 * MILLI);
+        queue.expire(4_800 * MILLI);
 
         assertThat(late).allMatch(proposal -> ApplyCost.CONGESTED.equals(proposal.getNow(null)));
         assertThat(poll()).isSameAs(other);
@@ -154,6 +155,32 @@ class ProposalQueueTest {
     }
 
     @Test
+    void aRetryReplacesItsCommandInARun() {
+        addRun(command(1, SMALL, NO_TIMEOUT), command(1, SMALL, NO_TIMEOUT), command(1, SMALL, NO_TIMEOUT));
+        sequences.put(1L, 1L);
+
+        Proposal retry = add(1, SMALL, NO_TIMEOUT);
+
+        assertThat(responsesOfRuns).containsExactly(ApplyCost.REPLACED);
+        assertThat(List.of(poll(), poll(), poll())).element(1).isSameAs(retry);
+        assertThat(queue.isEmpty()).isTrue();
+    }
+
+    @Test
+    void upkeepPassesTheQueueUnlessItFollowsAWaitingCommandOfItsSession() {
+        Proposal write = add(1, LARGE, NO_TIMEOUT);
+        Proposal release = new Proposal(SessionCommand.encode(1, 3, 2, 0, new byte[1]), true, table);
+        Proposal renewal = new Proposal(SessionCommand.encode(1, 2, 0, 0, new byte[1]), true, table);
+        Proposal otherRelease = new Proposal(SessionCommand.encode(2, 3, 2, 0, new byte[1]), true, table);
+        List<Proposal> passed = new ArrayList<>();
+
+        List.of(renewal, release, otherRelease).forEach(upkeep -> queue.addUpkeep(upkeep, nowNanos, passed::add));
+
+        assertThat(passed).containsExactly(renewal, otherRelease);
+        assertThat(List.of(poll(), poll())).containsExactly(write, release);
+    }
+
+    @Test
     void aRunOfSeveralSessionsOrTimeoutsIsSeparated() {
         addRun(command(1, SMALL, NO_TIMEOUT), command(2, SMALL, NO_TIMEOUT));
         addRun(command(3, SMALL, 60_000), command(3, SMALL, 1_000));
@@ -174,13 +201,11 @@ class ProposalQueueTest {
     }
 
     private void addRun(ClientRequest.Propose... commands) {
-        List<ClientResponse> responses = new ArrayList<>();
-        add(new ProposalRun(List.of(commands), LeaderFence.NONE, (first, some) -> responses.addAll(some), table));
-        assertThat(responses).isEmpty();
+        add(new ProposalRun(List.of(commands), LeaderFence.NONE, (first, some) -> responsesOfRuns.addAll(some), table));
     }
 
     private Proposal add(Proposal proposal) {
-        assertThat(queue.mayBypass(proposal, 0)).isFalse();
+        assertThat(queue.tryBypass(proposal, 0)).isFalse();
         assertThat(table.tryAdmit(
                         proposal,
                         admitted -> queue.add(admitted, nowNanos, bypassing -> {

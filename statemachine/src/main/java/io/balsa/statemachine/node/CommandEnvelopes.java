@@ -1,6 +1,7 @@
 package io.balsa.statemachine.node;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.statemachine.proto.Command;
 import java.io.IOException;
@@ -23,6 +24,7 @@ public final class CommandEnvelopes {
         long sequence = 0;
         long after = 0;
         long check = 0;
+        boolean isRenewal = false;
         try {
             CodedInputStream input = CodedInputStream.newInstance(command);
             for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
@@ -31,11 +33,20 @@ public final class CommandEnvelopes {
                     case SEQUENCE -> sequence = input.readUInt64();
                     case AFTER -> after = input.readUInt64();
                     case SESSION_CHECK -> check = input.readUInt32();
-                    default -> input.skipField(tag);
+                    default -> {
+                        int field = WireFormat.getTagFieldNumber(tag);
+                        isRenewal |=
+                                field == Command.KEEP_ALIVE_FIELD_NUMBER || field == Command.RENEW_LOCK_FIELD_NUMBER;
+                        input.skipField(tag);
+                    }
                 }
             }
         } catch (IOException malformed) {
             return withoutSession(command);
+        }
+        if (check == 0 && after == 0 && !isRenewal) {
+            // Clients of earlier versions name no predecessor, but rely on the leader to keep their order.
+            after = sequence - 1;
         }
         // An ID is easy to guess. With the check, no client can displace the commands of another.
         return session == 0 || sequence <= 0

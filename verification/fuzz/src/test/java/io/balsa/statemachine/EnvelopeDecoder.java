@@ -40,9 +40,12 @@ public final class EnvelopeDecoder implements Decoder {
             Check.that(envelope.sequence() == 0, "a number without a session: " + envelope);
             return;
         }
+        boolean isOfOldClient = parsed.getSessionCheck() == 0 && parsed.getAfter() == 0;
+        Check.that(envelope.sequence() == parsed.getSequence(), "another number: " + envelope);
         Check.that(
-                envelope.sequence() == parsed.getSequence() && envelope.after() == parsed.getAfter(),
-                "other numbers: " + envelope);
+                envelope.after() == parsed.getAfter()
+                        || (isOfOldClient && envelope.after() == parsed.getSequence() - 1),
+                "another predecessor: " + envelope);
         Command.Builder header =
                 Command.newBuilder().setSession(parsed.getSession()).setSequence(1);
         Check.that(sessionOf(header, parsed.getSessionCheck()) == envelope.session(), "another session: " + envelope);

@@ -8,6 +8,7 @@ import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.sessions.SessionCommand;
@@ -90,6 +91,13 @@ final class NarrowCluster {
         return client;
     }
 
+    /** Starts so many renewals in a closed loop. */
+    void renewals(int group, int inFlight) {
+        Client client = new Client(leader(group), 100, 0);
+        client.isUpkeep = true;
+        IntStream.range(0, inFlight).forEach(i -> client.send());
+    }
+
     /** A closed loop of commands. Its figures count from the last {@link #reset}. */
     final class Client {
         private final RaftNode leader;
@@ -100,6 +108,7 @@ final class NarrowCluster {
         private final long maxThinkNanos;
         private final List<Long> latencies = new ArrayList<>();
         private long sinceNanos = world.nowNanos();
+        private boolean isUpkeep;
 
         private Client(RaftNode leader, int commandBytes, long maxThinkNanos) {
             this.leader = leader;
@@ -110,13 +119,14 @@ final class NarrowCluster {
 
         private void send() {
             long sentNanos = world.nowNanos();
-            CompletableFuture<?> unused = leader.propose(command).thenAccept(response -> {
-                if (!(response instanceof ClientResponse.Applied)) {
-                    throw world.fail("bulk", "a command was not applied: " + response);
-                }
-                latencies.add(world.nowNanos() - sentNanos);
-                world.after(MILLI / 10 + random.nextLong(maxThinkNanos + 1), this::send);
-            });
+            CompletableFuture<?> unused = leader.submit(new ClientRequest.Propose(command, isUpkeep))
+                    .thenAccept(response -> {
+                        if (!(response instanceof ClientResponse.Applied)) {
+                            throw world.fail("bulk", "a command was not applied: " + response);
+                        }
+                        latencies.add(world.nowNanos() - sentNanos);
+                        world.after(MILLI / 10 + random.nextLong(maxThinkNanos + 1), this::send);
+                    });
         }
 
         void reset() {

@@ -70,6 +70,22 @@ class SimulatedBulkWritesTest {
         return quiet.percentileMillis(50);
     }
 
+    @Test
+    void manyRenewalsDoNotKeepOtherCommandsOut() {
+        NarrowCluster cluster = new NarrowCluster(1, 100 * MEGABIT, 200);
+        NarrowCluster.Client quiet = cluster.quiet(0);
+        for (int i = 0; i < 4; i++) {
+            cluster.renewals(0, 1_000);
+            cluster.pass(50);
+        }
+        cluster.pass(3_000);
+        quiet.reset();
+
+        cluster.pass(2_000);
+
+        assertThat(quiet.percentileMillis(100)).isLessThan(300);
+    }
+
     static Stream<Named<Consumer<NarrowCluster>>> disturbances() {
         return Stream.of(
                 Named.of("one follower stalls", cluster -> cluster.stall(1, 1_500)),

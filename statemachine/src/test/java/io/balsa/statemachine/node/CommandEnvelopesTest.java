@@ -1,0 +1,47 @@
+package io.balsa.statemachine.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.statemachine.proto.CloseSession;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.KeepAlive;
+import io.balsa.statemachine.proto.ReleaseLock;
+import io.balsa.statemachine.proto.RenewLock;
+import org.junit.jupiter.api.Test;
+
+class CommandEnvelopesTest {
+    @Test
+    void ofAClientThatNamesNoPredecessorsOnlyRenewalsOvertake() {
+        assertThat(of(old().setReleaseLock(ReleaseLock.getDefaultInstance())).after())
+                .isEqualTo(6);
+        assertThat(of(old().setCloseSession(CloseSession.getDefaultInstance())).after())
+                .isEqualTo(6);
+        assertThat(of(old().setKeepAlive(KeepAlive.getDefaultInstance())).after())
+                .isZero();
+        assertThat(of(old().setRenewLock(RenewLock.getDefaultInstance())).after())
+                .isZero();
+    }
+
+    @Test
+    void aCurrentClientSaysItselfWhatACommandFollows() {
+        Command.Builder release = old().setSessionCheck(1).setReleaseLock(ReleaseLock.getDefaultInstance());
+
+        assertThat(of(release).after()).isZero();
+        assertThat(of(release.setAfter(3)).after()).isEqualTo(3);
+    }
+
+    @Test
+    void aGuessedIdDoesNotJoinTheTurnOfItsSession() {
+        assertThat(of(old().setSessionCheck(1)).session())
+                .isNotEqualTo(of(old().setSessionCheck(2)).session());
+    }
+
+    private static Command.Builder old() {
+        return Command.newBuilder().setVersion(1).setSession(42).setSequence(7);
+    }
+
+    private static SessionCommand of(Command.Builder command) {
+        return CommandEnvelopes.of(command.build().toByteArray());
+    }
+}

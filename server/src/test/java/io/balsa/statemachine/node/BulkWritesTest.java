@@ -61,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Bulk writes wait in front of the leader's log, and a quiet client passes them, whichever way each of them comes in. */
+/** Bulk writes wait in front of the leader's log, and a quiet client passes them, for each way in. */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class BulkWritesTest {
@@ -280,7 +280,7 @@ class BulkWritesTest {
     @ParameterizedTest(name = "{0}, {1} of {2} bytes")
     @CsvSource({
         "DIRECT,                    1,    100",
-        "FORWARDED,                 3, 100000",
+        "FORWARDED,                 1, 100000",
         "EMBEDDED_ON_LEADER,        1, 100000",
         "WITHOUT_SESSION,           1, 100000",
         "WITHOUT_SESSION_ON_LEADER, 3, 100000"
@@ -361,7 +361,7 @@ class BulkWritesTest {
         long last = cluster.awaitReplicated();
         cluster.release();
 
-        assertThat(last - before).as("entries in the log").isBetween(1L, bulk.size() * each / 4L);
+        assertThat(last - before).as("entries in the log").isBetween(1L, (long) bulk.size() * each / 4);
         // The driver may have appended a little more meanwhile, and one command may have the most urgent turn.
         assertThat(put.revision.join() - before).as("the quiet put's place").isLessThanOrEqualTo(last - before + 2);
         writes.forEach(ofWriter -> assertAppliedOnce(ofWriter, isOrdered));

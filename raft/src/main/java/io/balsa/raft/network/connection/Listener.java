@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -68,6 +69,12 @@ public final class Listener {
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel port) {
+                        acceptSeveralPerRound(port);
+                    }
+                })
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
@@ -87,6 +94,16 @@ public final class Listener {
         // Not on the application's thread, where Netty would leave a thread local that prevents unloading.
         listener.server.eventLoop().execute(() -> listener.logFailures(bind));
         return listener;
+    }
+
+    /**
+     * With epoll, Netty accepts one connection per round of its event loop, and with NIO up to 16. At one per round, the handshakes of many clients time out
+     * when the rounds are long, which is when their keep-alives need a second connection.
+     */
+    private static void acceptSeveralPerRound(Channel port) {
+        if (port.config().getRecvByteBufAllocator() instanceof DefaultMaxMessagesRecvByteBufAllocator allocator) {
+            allocator.respectMaybeMoreData(false);
+        }
     }
 
     private void logFailures(HostAndPort bind) {

@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how much of one connection an event loop reads before it serves the others. Netty reads up to a MiB, which may be thousands of requests. On a
- * slow host, a few such clients would keep all keep-alives waiting for longer than a session lives. So a turn lasts about {@link #TURN_NANOS}: its reads
- * stop then, and become smaller if a single one takes longer. Used on the event loop.
+ * Limits how much of one connection an event loop reads before it serves the others. Netty reads up to a MiB, which
+ * may be thousands of requests. On a slow host, a few such clients would keep all keep-alives waiting for longer than
+ * a session lives. So a <em>turn</em> of a connection lasts about {@link #TURN_NANOS}, and a <em>round</em>, after
+ * which it has its next turn, about {@link #ROUND_NANOS}. Its reads become smaller while either takes longer. Used on
+ * the event loop.
  */
 // Netty's own allocators return the deprecated type of handle.
 @SuppressWarnings("deprecation")
@@ -20,8 +22,11 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     /** Longer than a time slice of the kernel, so that a busy host rarely shrinks the reads. */
     static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** A handshake takes several rounds, and must end within about two seconds. */
+    static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     static final int MIN_BYTES = 1 << 10;
-    static final int INITIAL_BYTES = 8 << 10;
+    static final int INITIAL_BYTES = 4 << 10;
 
     /** Netty's limits, of one read and of the reads in a turn. */
     static final int MAX_BYTES = 64 << 10;
@@ -29,13 +34,18 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     private static final int MAX_READS = 16;
 
     /** Smaller reads would not shorten a turn with fewer requests. */
-    private static final int MIN_REQUESTS = 8;
+    private static final int MIN_REQUESTS = 4;
 
     private final LongSupplier clock;
     private boolean isEnforced;
 
     /** The size of a read. Below {@link #MAX_BYTES}, a turn also ends after so many bytes. */
     private int limitBytes = MAX_BYTES;
+
+    /** Whether the last turn has left bytes unread, so that the time since its end is that of a round. */
+    private boolean hasWaited;
+
+    private long endedNanos;
 
     // Of the current turn.
     private long beganNanos;
@@ -59,15 +69,20 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
 
     /** Called when all requests of a turn have been passed on. */
     public void endTurn(int requests) {
-        if (requests < MIN_REQUESTS && readBytes < limitBytes) {
-            return;
+        boolean isUsedUp = readBytes >= limitBytes;
+        if (isUsedUp || requests >= MIN_REQUESTS) {
+            long nowNanos = clock.getAsLong();
+            double ofTurn = (double) (nowNanos - beganNanos) / TURN_NANOS;
+            double ofRound = hasWaited ? (double) (nowNanos - endedNanos) / ROUND_NANOS : 0;
+            double load = requests < MIN_REQUESTS ? 0 : Math.max(ofTurn, ofRound);
+            if (load > 1) {
+                limitBytes = (int) Math.max(MIN_BYTES, Math.min(limitBytes, readBytes / load));
+            } else if (isUsedUp && load < 0.5) {
+                limitBytes = Math.min(MAX_BYTES, 2 * limitBytes);
+            }
+            endedNanos = nowNanos;
         }
-        long nanos = clock.getAsLong() - beganNanos;
-        if (requests < MIN_REQUESTS || (nanos < TURN_NANOS / 2 && readBytes >= limitBytes)) {
-            limitBytes = Math.min(MAX_BYTES, 2 * limitBytes);
-        } else if (nanos > TURN_NANOS) {
-            limitBytes = (int) Math.max(MIN_BYTES, Math.min(limitBytes, readBytes * TURN_NANOS / nanos));
-        }
+        hasWaited = isUsedUp;
     }
 
     private boolean isTurnOver() {

@@ -44,6 +44,21 @@ class ReadQuotaTest {
     }
 
     @Test
+    void manyFloodsShareARound() {
+        ReadQuota.enforceOn(channel);
+        long roundNanos = 0;
+
+        for (int i = 0; i < 10; i++) {
+            long beganNanos = nowNanos;
+            quota.endTurn(turn(REQUEST_BYTES, 20_000) / REQUEST_BYTES);
+            roundNanos = 200 * (nowNanos - beganNanos);
+            nowNanos = beganNanos + roundNanos;
+        }
+
+        assertThat(roundNanos).isBetween(ReadQuota.ROUND_NANOS / 4, 2 * ReadQuota.ROUND_NANOS);
+    }
+
+    @Test
     void readsGrowAgainWhenTheHostIsFast() {
         ReadQuota.enforceOn(channel);
         assertThat(settle(REQUEST_BYTES, TURN_NANOS)).isEqualTo(MIN_BYTES);

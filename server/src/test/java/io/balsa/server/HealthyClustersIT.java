@@ -103,6 +103,8 @@ class HealthyClustersIT {
         addVoters();
         // With the scaled rules, a minute is an hour.
         awaitSeries("min(balsa_raft_leader_unchanged_seconds) > 60");
+        // Standbys must not fill the gauge, or they would hide a lock that is stuck.
+        awaitSeries("count(max by (lock) (balsa_state_lock_wait_seconds)) == " + ELECTIONS);
 
         assertAll(this::assertNoAlertHasFired, this::awaitNoLastingCondition, () -> assertSoftly(this::checkPanels));
     }

@@ -17,13 +17,22 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * The metrics of {@link NodeMetrics} whose tags change: one for each of the locks that clients wait for longest.
  */
 final class LockWaitMeters {
     /** How many locks are shown at a time, since each name is a time series of its own. */
-    static final int MAX_LOCKS = 5;
+    static final int MAX_LOCKS = 100;
+
+    /**
+     * Of the waits below {@link #LASTING_MILLIS}, only this many are shown, because their names change often. Lasting
+     * ones have their own limit, or the standbys of a few elections would hide a lock that is stuck.
+     */
+    static final int MAX_BRIEF_WAITS = 5;
+
+    static final long LASTING_MILLIS = 60_000;
 
     /** Shorter waits are not shown, so that locks in usual use leave no time series behind. */
     static final long MIN_WAIT_MILLIS = 1_000;
@@ -51,12 +60,21 @@ final class LockWaitMeters {
     void measure() {
         longestWaits()
                 .ifPresent(locks -> waits.register(
-                        locks.stream()
-                                .filter(lock -> waitedMillis(lock) >= MIN_WAIT_MILLIS)
+                        shown(locks)
                                 .map(lock -> MultiGauge.Row.of(
                                         Tags.of("lock", lock.getName()), waitedMillis(lock) / MILLIS_PER_SECOND))
                                 .toList(),
                         true));
+    }
+
+    /** @param locks the longest wait first */
+    static Stream<LockState> shown(List<LockState> locks) {
+        long lasting = locks.stream()
+                .filter(lock -> waitedMillis(lock) >= LASTING_MILLIS)
+                .count();
+        return locks.stream()
+                .filter(lock -> waitedMillis(lock) >= MIN_WAIT_MILLIS)
+                .limit(lasting + MAX_BRIEF_WAITS);
     }
 
     /** 0 if a server of an older version stored the request without its time. */

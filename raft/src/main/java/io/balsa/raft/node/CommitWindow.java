@@ -26,8 +26,8 @@ final class CommitWindow {
     /** Covers the jitter of a busy host. With 10 ms, many busy sessions lose a fifth of their rate. */
     static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** A full window travels in at least so many batches, so that one is transferred while another is synced or acknowledged. */
-    private static final int MIN_BATCHES = 4;
+    /** A full window travels in at least so many batches, so that one is transferred while another is synced or acknowledged. More would cost CPU time. */
+    private static final int MIN_BATCHES = 2;
 
     /** A probe idles for about two lone latencies. So the period doubles from probe to probe, while it stays below this many. */
     private static final int LATENCIES_PER_PERIOD = 128;
@@ -35,8 +35,12 @@ final class CommitWindow {
     private static final long MIN_PERIOD_NANOS = 1L << 31;
     private static final long MAX_PERIOD_NANOS = 1L << 34;
 
-    /** @param loadBytes the uncommitted bytes when it was appended, including its own */
-    private record Batch(long lastIndex, long bytes, long loadBytes, boolean isLone, long appendedNanos) {}
+    /**
+     * @param loadBytes the uncommitted bytes when it was appended, including its own
+     * @param loadNanos the time in which those were appended. They have not travelled faster, however soon it commits after them
+     */
+    private record Batch(
+            long lastIndex, long bytes, long loadBytes, long loadNanos, boolean isLone, long appendedNanos) {}
 
     /** In the order of their indexes. */
     private final Deque<Batch> uncommitted = new ArrayDeque<>();
@@ -104,11 +108,11 @@ final class CommitWindow {
         if (batch.isLone && batch.lastIndex > sampledThrough) {
             sampledThrough = uncommitted.peekLast().lastIndex;
             sampleLone(latencyNanos, nowNanos);
-        } else if (!batch.isLone && latencyNanos > SLACK_NANOS && !isProbing && nowNanos - nextProbeNanos >= 0) {
+        } else if (!batch.isLone && latencyNanos > SLACK_NANOS / 2 && !isProbing && nowNanos - nextProbeNanos >= 0) {
             isProbing = true;
             probeBeganNanos = nowNanos;
         }
-        double sample = batch.loadBytes / (double) latencyNanos;
+        double sample = batch.loadBytes / (double) Math.max(latencyNanos, batch.loadNanos);
         if (latencyNanos <= targetNanos()) {
             bytesPerNano = Math.max(bytesPerNano, sample);
         } else if (batch.lastIndex > loweredThrough && sample < bytesPerNano) {
@@ -123,7 +127,7 @@ final class CommitWindow {
                 isProbing && latencyNanos <= nowNanos - probeBeganNanos && 2 * latencyNanos <= 3 * lastSampleNanos;
         long previousNanos = loneNanos;
         long previousTargetNanos = targetNanos();
-        loneNanos = Math.min(lastSampleNanos, latencyNanos);
+        loneNanos = lastSampleNanos == 0 ? latencyNanos : Math.min(lastSampleNanos, latencyNanos);
         lastSampleNanos = latencyNanos;
         isProbing &= !endsProbe;
         if (loneNanos > 2 * previousNanos) {
@@ -170,7 +174,8 @@ final class CommitWindow {
     /** Notes that the next batch is in the log, up to this index. */
     void appended(long lastIndex, long nowNanos) {
         if (nextBatchBytes > 0) {
-            uncommitted.addLast(new Batch(lastIndex, nextBatchBytes, bytes, isNextBatchLone, nowNanos));
+            long loadNanos = uncommitted.isEmpty() ? 0 : nowNanos - uncommitted.peekFirst().appendedNanos;
+            uncommitted.addLast(new Batch(lastIndex, nextBatchBytes, bytes, loadNanos, isNextBatchLone, nowNanos));
         }
         nextBatchBytes = 0;
     }

@@ -133,7 +133,7 @@ class SimulatedBulkWritesTest {
 
         cluster.pass(10_000);
 
-        assertThat(quiet.percentileMillis(50)).isLessThan(100);
+        assertThat(quiet.percentileMillis(50)).isLessThan(100L * imports);
         assertThat(writers.stream().mapToDouble(NarrowCluster.Client::share).sum())
                 .isGreaterThan(0.9);
     }

@@ -36,6 +36,9 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     /** Smaller reads would not shorten a turn with fewer requests. */
     private static final int MIN_REQUESTS = 4;
 
+    /** Larger requests cost little per byte, so smaller reads would only slow them down. */
+    private static final int MAX_MEAN_BYTES = 8 << 10;
+
     private final LongSupplier clock;
     private boolean isEnforced;
 
@@ -74,7 +77,8 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
             long nowNanos = clock.getAsLong();
             double ofTurn = (double) (nowNanos - beganNanos) / TURN_NANOS;
             double ofRound = hasWaited ? (double) (nowNanos - endedNanos) / ROUND_NANOS : 0;
-            double load = requests < MIN_REQUESTS ? 0 : Math.max(ofTurn, ofRound);
+            boolean isFlood = requests >= Math.max(MIN_REQUESTS, readBytes / MAX_MEAN_BYTES);
+            double load = isFlood ? Math.max(ofTurn, ofRound) : 0;
             if (load > 1) {
                 limitBytes = (int) Math.max(MIN_BYTES, Math.min(limitBytes, readBytes / load));
             } else if (isUsedUp && load < 0.5) {

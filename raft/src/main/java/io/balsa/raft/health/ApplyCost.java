@@ -13,8 +13,9 @@ public final class ApplyCost {
             "commands arrive faster than the application's state applies them; send fewer, or make it faster");
 
     /** The same if it has waited for the log, and not for the state. */
-    public static final ClientResponse CONGESTED = new ClientResponse.Busy(
-            "commands arrive faster than the servers' links and disks replicate them; send fewer, or allow a longer timeout");
+    public static final ClientResponse CONGESTED =
+            new ClientResponse.Busy("commands arrive faster than the servers' links and disks replicate them;"
+                    + " send fewer, or allow a longer timeout");
 
     /** The response to an attempt whose retry has arrived while it waited for its turn. Clients recognize it by its text. */
     public static final ClientResponse REPLACED = new ClientResponse.Busy("the command waits in the leader's queue");

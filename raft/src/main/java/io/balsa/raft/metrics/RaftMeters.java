@@ -223,8 +223,7 @@ public final class RaftMeters implements AutoCloseable {
         meters.add(syncs);
         node.onSync(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
         Timer waits = Timer.builder("balsa.raft.command.wait")
-                .description(
-                        "How long commands waited for their turn at the leader's log; those that did not wait are left out")
+                .description("How long commands waited for their turn at the leader's log, if they had to wait")
                 .tags(tags)
                 .register(registry);
         meters.add(waits);

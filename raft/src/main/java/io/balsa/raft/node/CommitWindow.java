@@ -5,17 +5,19 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds a leader's uncommitted log by time. No renewal can overtake an entry, so the log should hold only as much as keeps links and disks busy. The rest
- * waits in {@link ProposalQueue}, where clients take turns.
+ * Bounds a leader's uncommitted log by time. No renewal can overtake an entry, so the log should hold only as much as
+ * keeps links and disks busy. The rest waits in {@link ProposalQueue}, where clients take turns.
  *
- * <p>The <em>target</em> is twice the time that a lone batch needs to commit, plus {@link #SLACK_NANOS}. The limit is what the group commits in that
- * time. Each batch gives a sample of that rate, by Little's law: the bytes that were uncommitted with it, divided by its latency. A batch that meets the
- * target can only raise the rate, since a light load says nothing about capacity. One that misses it lowers the rate, by at most half per round trip.
+ * <p>The <em>target</em> is twice the time that a lone batch needs to commit, plus {@link #SLACK_NANOS}. The limit is
+ * what the group commits in that time. Each batch gives a sample of that rate, by Little's law: the bytes that were
+ * uncommitted with it, divided by its latency. A batch that meets the target can only raise the rate, since a light
+ * load says nothing about capacity. One that misses it lowers the rate, by at most half per round trip.
  *
- * <p>A batch is <em>lone</em> if less than {@link #MIN_BYTES} were ahead of its last proposal. So many bytes are always allowed. If the group becomes
- * slower than the target, the limit therefore falls until batches are lone, and the target follows. Other changes would go unnoticed under constant load, so
- * a busy window is drained every few seconds, as in TCP's BBR. These <em>probes</em> are aligned on the clock, or the groups of one host would
- * take each other's queues for the latency of their link.
+ * <p>A batch is <em>lone</em> if less than {@link #MIN_BYTES} were ahead of its last proposal. So many bytes are always
+ * allowed. If the group becomes slower than the target, the limit therefore falls until batches are lone, and the
+ * target follows. Other changes would go unnoticed under constant load, so a busy window is drained every few seconds,
+ * as in TCP's BBR. These <em>probes</em> are aligned on the clock, or the groups of one host would take each other's
+ * queues for the latency of their link.
  *
  * <p>It has no clock, and is used by one driver.
  */
@@ -26,10 +28,16 @@ final class CommitWindow {
     /** Covers the jitter of a busy host. With 10 ms, many busy sessions lose a fifth of their rate. */
     static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** A full window travels in at least so many batches, so that one is transferred while another is synced or acknowledged. More would cost CPU time. */
+    /**
+     * A full window travels in at least so many batches, so that one is transferred while another is synced or
+     * acknowledged. More would cost CPU time.
+     */
     private static final int MIN_BATCHES = 2;
 
-    /** A probe idles for about two lone latencies. So the period doubles from probe to probe, while it stays below this many. */
+    /**
+     * A probe idles for about two lone latencies. So the period doubles from probe to probe, while it stays below this
+     * many.
+     */
     private static final int LATENCIES_PER_PERIOD = 128;
 
     private static final long MIN_PERIOD_NANOS = 1L << 31;
@@ -37,7 +45,8 @@ final class CommitWindow {
 
     /**
      * @param loadBytes the uncommitted bytes when it was appended, including its own
-     * @param loadNanos the time in which those were appended. They have not travelled faster, however soon it commits after them
+     * @param loadNanos the time in which those were appended. They have not travelled faster, however soon it commits
+     *     after them
      */
     private record Batch(
             long lastIndex, long bytes, long loadBytes, long loadNanos, boolean isLone, long appendedNanos) {}
@@ -164,7 +173,9 @@ final class CommitWindow {
         return term != 0 && nextBatchBytes >= Math.max(MIN_BYTES, limitBytes() / MIN_BATCHES);
     }
 
-    /** Adds a proposal to the next batch. Upkeep must not count: it is never delayed, so it could keep the window full. */
+    /**
+     * Adds a proposal to the next batch. Upkeep must not count: it is never delayed, so it could keep the window full.
+     */
     void add(long proposalBytes) {
         isNextBatchLone = bytes < MIN_BYTES;
         bytes += proposalBytes;

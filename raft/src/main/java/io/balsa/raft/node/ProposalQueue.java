@@ -17,16 +17,18 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.MutableLong;
 
 /**
- * The proposals that wait in front of a leader's log, because its {@link CommitWindow} is full or its state is busy. Here they can still be rejected as
- * not applied. The estimates only delay a proposal; it is rejected when its own timeout is nearly over. {@link Admission} limits their number. It has no
- * clock, and is used by the driver only.
+ * The proposals that wait in front of a leader's log, because its {@link CommitWindow} is full or its state is busy.
+ * Here they can still be rejected as not applied. The estimates only delay a proposal; it is rejected when its own
+ * timeout is nearly over. {@link Admission} limits their number. It has no clock, and is used by the driver only.
  *
- * <p>No proposal overtakes one of its own session. Between sessions, every second turn goes to the most urgent proposal, so an import with a long timeout
- * and online traffic each get up to half of the turns. The other turns depend on what is scarce:
+ * <p>No proposal overtakes one of its own session. Between sessions, every second turn goes to the most urgent
+ * proposal, so an import with a long timeout and online traffic each get up to half of the turns. The other turns
+ * depend on what is scarce:
  *
  * <ul>
- *   <li><b>The log:</b> sessions get equal shares of its bytes, by fair queuing. Each proposal is tagged with the virtual time at which it would be done
- *       if all sessions were served at once, and the lowest tag goes first. So a small command of a quiet session is next.
+ *   <li><b>The log:</b> sessions get equal shares of its bytes, by fair queuing. Each proposal is tagged with the
+ *       virtual time at which it would be done if all sessions were served at once, and the lowest tag goes first. So a
+ *       small command of a quiet session is next.
  *   <li><b>The state:</b> the oldest proposal goes first, since bytes say nothing about the cost of a command.
  * </ul>
  */
@@ -99,7 +101,9 @@ final class ProposalQueue {
     private final TreeSet<Waiting> byTag = new TreeSet<>(BY_TAG);
     private final TreeSet<Waiting> bySession = new TreeSet<>(BY_SESSION);
 
-    /** A proposal without a timeout is not here if it has met a full window: it would have waited in the log otherwise. */
+    /**
+     * A proposal without a timeout is not here if it has met a full window: it would have waited in the log otherwise.
+     */
     private final TreeSet<Waiting> byExpiry = new TreeSet<>(BY_EXPIRY);
 
     private long arrivals;
@@ -150,7 +154,9 @@ final class ProposalQueue {
         isStateBusy = true;
     }
 
-    /** Whether a new proposal need not wait, while so many entries wait for the state. If it must, this notes for what. */
+    /**
+     * Whether a new proposal need not wait, while so many entries wait for the state. If it must, this notes for what.
+     */
     boolean tryBypass(Proposal proposal, long backlog) {
         return isEmpty()
                 && tryLeave(
@@ -190,8 +196,8 @@ final class ProposalQueue {
     }
 
     /**
-     * Upkeep passes the queue, unless it names a predecessor and its session has earlier commands here. Clients of earlier versions send a release as upkeep
-     * while their writes are in flight.
+     * Upkeep passes the queue, unless it names a predecessor and its session has earlier commands here. Clients of
+     * earlier versions send a release as upkeep while their writes are in flight.
      */
     void addUpkeep(Proposal upkeep, long nowNanos, Consumer<Proposal> bypass) {
         if (isEmpty() || IntStream.range(0, upkeep.count()).noneMatch(i -> followsWaiting(upkeep.command(i)))) {
@@ -353,8 +359,9 @@ final class ProposalQueue {
     }
 
     /**
-     * The time advances by each session's share of the bytes, or sessions that never queue would starve the others. A large proposal counts only in
-     * part. Otherwise the time would pass the tags of other large ones, and a quiet session would wait for all of them.
+     * The time advances by each session's share of the bytes, or sessions that never queue would starve the others. A
+     * large proposal counts only in part. Otherwise the time would pass the tags of other large ones, and a quiet
+     * session would wait for all of them.
      */
     private void advanceVirtualTime(long bytes) {
         Waiting lowest = byTag.first();

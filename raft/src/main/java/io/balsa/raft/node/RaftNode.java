@@ -437,7 +437,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
     /**
      * Measures for how long commands wait in front of this leader's log, because its links, disks or state are busy.
      *
-     * @param nanos called like the listener of {@link #onSync}, for each command that had to wait, or once for several that arrived together
+     * @param nanos called like the listener of {@link #onSync}, for each command that had to wait, or once for several
+     *     that arrived together
      */
     public void onCommandWait(LongConsumer nanos) {
         machinery.driver.waits().add(nanos);
@@ -772,8 +773,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
         }
 
         /**
-         * Reads the session and the sequence number of a command whose format is not that of a group, so that sessions can take turns at the leader's log.
-         * It must be quick, and accept any bytes. Internal; the coordination service sets it.
+         * Reads the session and the sequence number of a command whose format is not that of a group, so that sessions
+         * can take turns at the leader's log. It must be quick, and accept any bytes. Internal; the coordination
+         * service sets it.
          */
         public Builder envelopes(Function<byte[], SessionCommand> value) {
             description.envelopes = Objects.requireNonNull(value, "envelopes");

@@ -14,8 +14,9 @@
  *       theirs.
  * </ul>
  *
- * <p>A command takes this way: {@code RaftNode.submit}, {@code Admission}, {@code RequestTable}, {@code RaftDriver}, {@code
- * ProposalQueue} if it must wait for its turn, {@code ProposalBatcher}, the core, {@code LogWriter} and the transport, the core again, {@code Applier}, {@code AppendedProposals}.
+ * <p>A command takes this way: {@code RaftNode.submit}, {@code Admission}, {@code RequestTable}, {@code RaftDriver},
+ * {@code ProposalQueue} if it must wait for its turn, {@code ProposalBatcher}, the core, {@code LogWriter} and the
+ * transport, the core again, {@code Applier}, {@code AppendedProposals}.
  *
  * <p>A command can meet three limits, and the refusal ({@link io.balsa.raft.port.ClientResponse.Busy}) names the one that it met:
  *

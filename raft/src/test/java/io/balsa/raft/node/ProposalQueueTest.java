@@ -21,6 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order in which proposals leave the queue while the log is scarce. */
+// A proposal is a future, but most of them only fill the queue.
+@SuppressWarnings("FutureReturnValueIgnored")
 class ProposalQueueTest {
     private static final long MILLI = 1_000_000;
     private static final int LARGE = 256 << 10;

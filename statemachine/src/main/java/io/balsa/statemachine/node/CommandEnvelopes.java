@@ -13,12 +13,18 @@ public final class CommandEnvelopes {
     private static final int AFTER = Command.AFTER_FIELD_NUMBER << 3;
     private static final int SESSION_CHECK = Command.SESSION_CHECK_FIELD_NUMBER << 3;
 
-    /** Commands without a session share a turn with those that have a quarter to four times their size, and all below this size share one. */
+    /**
+     * Commands without a session share a turn with those that have a quarter to four times their size, and all below
+     * this size share one.
+     */
     private static final int SMALLEST_CLASS_BYTES = 512;
 
     private CommandEnvelopes() {}
 
-    /** Reads the header of a command. Anything else counts as a command without a session; the state machine rejects it later. */
+    /**
+     * Reads the header of a command. Anything else counts as a command without a session; the state machine rejects it
+     * later.
+     */
     public static SessionCommand of(byte[] command) {
         long session = 0;
         long sequence = 0;

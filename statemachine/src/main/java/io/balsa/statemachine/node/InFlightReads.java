@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The values that the commands in flight will read into their results. Sessions take turns at the leader's log, so a large write may overtake such a
- * command, and enlarge a result whose cost was already counted. This class counts the surplus until that command is applied. Thread-safe.
+ * The values that the commands in flight will read into their results. Sessions take turns at the leader's log, so a
+ * large write may overtake such a command, and enlarge a result whose cost was already counted. This class counts the
+ * surplus until that command is applied. Thread-safe.
  */
 final class InFlightReads {
     /** One read of one command. */

@@ -97,8 +97,9 @@ public final class Listener {
     }
 
     /**
-     * With epoll, Netty accepts one connection per round of its event loop, and with NIO up to 16. At one per round, the handshakes of many clients time out
-     * when the rounds are long, which is when their keep-alives need a second connection.
+     * With epoll, Netty accepts one connection per round of its event loop, and with NIO up to 16. At one per round,
+     * the handshakes of many clients time out when the rounds are long, which is when their keep-alives need a second
+     * connection.
      */
     private static void acceptSeveralPerRound(Channel port) {
         if (port.config().getRecvByteBufAllocator() instanceof DefaultMaxMessagesRecvByteBufAllocator allocator) {

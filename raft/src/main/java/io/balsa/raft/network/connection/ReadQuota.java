@@ -59,7 +59,9 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
         maxMessagesPerRead(MAX_READS);
     }
 
-    /** Applies the quota of a connection that a {@link Listener} has accepted. For any other, the result has no effect. */
+    /**
+     * Applies the quota of a connection that a {@link Listener} has accepted. For any other, the result has no effect.
+     */
     public static ReadQuota enforceOn(Channel channel) {
         ReadQuota quota = channel.config().getRecvByteBufAllocator() instanceof ReadQuota own
                 ? own

@@ -174,7 +174,10 @@ public final class Sender {
 
     // ---- in the loop -----------------------------------------------------------------------------------------------
 
-    /** Such commands owe each other no order, and may be those of many HTTP clients. So small ones do not queue behind large ones. */
+    /**
+     * Such commands owe each other no order, and may be those of many HTTP clients. So small ones do not queue behind
+     * large ones.
+     */
     CommandWindow withoutSession(int bytes) {
         return bytes > CommandWindow.SMALL_BYTES ? largeWithoutSession : smallWithoutSession;
     }

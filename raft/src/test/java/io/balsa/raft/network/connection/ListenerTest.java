@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ class ListenerTest {
                 channel.eventLoop().execute(() -> inFirstRound.complete(accepted.get()));
             });
             for (int i = 0; i < WAITING; i++) {
-                clients.add(new Socket("127.0.0.1", listener.port()));
+                clients.add(new Socket(InetAddress.getLoopbackAddress(), listener.port()));
             }
 
             listener.accept();

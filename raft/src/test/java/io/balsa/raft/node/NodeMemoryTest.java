@@ -199,8 +199,9 @@ class NodeMemoryTest {
         SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
         MemoryShare share = node.budget.share(MemoryBudget.Use.LOG);
         List<CompletableFuture<ClientResponse>> responses = new ArrayList<>();
+        // Upkeep passes the commit window, so only the share limits it, as on a fast network.
         for (int i = 0; i < 60; i++) {
-            responses.add(node.submit(LARGE, false));
+            responses.add(node.submit(LARGE, true));
         }
         node.parts.driver.doWork();
         assertThat(share.usedBytes()).isBetween(share.limitBytes() / 8, share.limitBytes() / 2);

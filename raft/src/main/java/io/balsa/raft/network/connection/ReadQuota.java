@@ -53,6 +53,7 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     // Of the current turn.
     private long beganNanos;
     private int readBytes;
+    private boolean wasReadFull;
 
     ReadQuota(LongSupplier clock) {
         this.clock = clock;
@@ -88,7 +89,7 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
             }
             endedNanos = nowNanos;
         }
-        hasWaited = isUsedUp;
+        hasWaited = isUsedUp && wasReadFull;
     }
 
     private boolean isTurnOver() {
@@ -131,6 +132,7 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
         public void lastBytesRead(int bytes) {
             super.lastBytesRead(bytes);
             readBytes += Math.max(0, bytes);
+            wasReadFull = bytes == attemptedBytesRead();
         }
 
         @Override

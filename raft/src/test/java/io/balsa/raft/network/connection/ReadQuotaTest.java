@@ -59,6 +59,24 @@ class ReadQuotaTest {
     }
 
     @Test
+    void thePauseAfterABurstIsNoRound() {
+        ReadQuota.enforceOn(channel);
+        settle(REQUEST_BYTES, 100);
+
+        for (int i = 0; i < 2; i++) {
+            handle.reset(channel.config());
+            for (int read : new int[] {MAX_BYTES, 5_000}) {
+                handle.attemptedBytesRead(MAX_BYTES);
+                handle.lastBytesRead(read);
+            }
+            quota.endTurn(700);
+            nowNanos += 100 * ReadQuota.ROUND_NANOS;
+        }
+
+        assertThat(handle.guess()).isGreaterThan(MAX_BYTES / 2);
+    }
+
+    @Test
     void readsGrowAgainWhenTheHostIsFast() {
         ReadQuota.enforceOn(channel);
         assertThat(settle(REQUEST_BYTES, TURN_NANOS)).isEqualTo(MIN_BYTES);

@@ -49,7 +49,7 @@ class BenchCommandTest {
                     --preset one-caller                           ; 6 trials
                     --preset failover --before pom.xml            ; Raft commit, gap after a graceful stop: before
                     --preset failover -p backend=DEFAULT_CONSUL   ; lock, gap after kill -9: default consul
-                    --preset neighbors --before pom.xml           ; 24 trials, about 10 minutes
+                    --preset neighbors --before pom.xml           ; 24 trials
                     --preset neighbors -p backend=NATIVE          ; 6 trials, about 3 minutes
                     --preset neighbors -p roundTripMillis=40      ; at 50 Mbps: etcd, roundTripMillis=40
                     --preset latency                              ; free lock: redis, 5000 per second

@@ -126,6 +126,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="BalsaLeaderChangesOften"}', value: 1}
           - {labels: '{alertname="BalsaNodeHasNoLeader"}', value: 1}
+  - name: each leader crashes after a minute
+    interval: 1m
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x20'}
+      - {series: 'balsa_raft_leader_changes_total{cluster="c",node="n1"}', values: '1 2 3 1 2 3 1 2 3 1 2 3 1 2 3 1 2 3 1 2 3'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x20'}
+      - {series: 'balsa_raft_leader_changes_total{cluster="c",node="n2"}', values: '3 1 2 3 1 2 3 1 2 3 1 2 3 1 2 3 1 2 3 1 2'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n2"}', values: '1x20'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="BalsaLeaderChangesOften"}', value: 1}
   - name: a rolling restart that stops the leader five times
     interval: 15s
     input_series:

@@ -104,8 +104,9 @@ groups:
           description: "The network between the two is slow, or the machine of the member is busy."
       # This counts the changes that every node in contact has seen since its start, so a rolling restart does not add up.
       # It subtracts, because increase() extrapolates three changes to more than three.
+      # The second condition is for a crash loop, in which some node has always just started.
       - alert: BalsaLeaderChangesOften
-        expr: max by (cluster) (min by (cluster, group) (balsa_raft_leader_changes_total - min_over_time(balsa_raft_leader_changes_total[15m]) and max_over_time(balsa_raft_leader_known[2m]) == 1)) > 3
+        expr: max by (cluster) (min by (cluster, group) (balsa_raft_leader_changes_total - min_over_time(balsa_raft_leader_changes_total[15m]) and max_over_time(balsa_raft_leader_known[2m]) == 1)) > 3 or max by (cluster) (increase(balsa_raft_leader_changes_total[15m])) > 10
         for: 2m
         labels: {severity: warning}
         annotations:

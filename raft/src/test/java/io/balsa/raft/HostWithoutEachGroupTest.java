@@ -26,7 +26,7 @@ class HostWithoutEachGroupTest extends GroupFixture {
     private static final List<String> THREE = List.of("n1", "n2", "n3");
     private static final String START_HERE = "retry start(…) until that call has assigned it the replica";
     private static final String START_THERE = "must call start(…) for each new replica, which its list() shows";
-    private static final String CONNECT = "connects only when it first calls start(…) or hosts().add(…)";
+    private static final String CONNECT = "connects only at its first call, such as start(…) or hosts().add(…)";
 
     private final Map<String, String> addresses = new Members("n1", "n2", "n3", "n4").addresses;
     private final Map<String, RaftGroups> hosts = new TreeMap<>();

@@ -15,7 +15,7 @@ public final class ManualStarts {
 
     /** Follows the report that a host does not respond. */
     static final String TO_CONNECT =
-            ". A host without eachGroup(…) connects only when it first calls start(…) or hosts().add(…)";
+            ". A host without eachGroup(…) connects only at its first call, such as start(…) or hosts().add(…)";
 
     private ManualStarts() {}
 }

@@ -4,6 +4,7 @@ import static io.balsa.raft.heap.PrimitiveTables.salted;
 
 import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.heap.PrimitiveTables;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.raft.sessions.SessionCommand;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +45,7 @@ final class ProposalQueue {
     /** The sequence number of commands without a session, which keep the order of their arrival. */
     private static final long UNNUMBERED = 0;
 
-    private static final SessionCommand PLAIN = new SessionCommand(false, 0, UNNUMBERED, 0, 0);
+    private static final CommandEnvelope PLAIN = new SessionCommand(false, 0, UNNUMBERED, 0, 0);
 
     /** The least time that a rejection is given to reach its client, unless the timeout is short. */
     private static final long MIN_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -63,7 +64,7 @@ final class ProposalQueue {
      */
     private record Waiting(
             Proposal proposal,
-            SessionCommand envelope,
+            CommandEnvelope envelope,
             long arrival,
             long arrivalNanos,
             long finishTag,
@@ -95,7 +96,7 @@ final class ProposalQueue {
 
     private final ApplyCost cost;
     private final CommitWindow window;
-    private final Function<byte[], SessionCommand> envelopes;
+    private final Function<byte[], CommandEnvelope> envelopes;
     private final LongConsumer waits;
     private final TreeSet<Waiting> byArrival = new TreeSet<>(BY_ARRIVAL);
     private final TreeSet<Waiting> byTag = new TreeSet<>(BY_TAG);
@@ -133,7 +134,8 @@ final class ProposalQueue {
      * @param envelopes see {@link RaftNode.Builder#envelopes}
      * @param waits gets the time for which each proposal has waited here
      */
-    ProposalQueue(ApplyCost cost, CommitWindow window, Function<byte[], SessionCommand> envelopes, LongConsumer waits) {
+    ProposalQueue(
+            ApplyCost cost, CommitWindow window, Function<byte[], CommandEnvelope> envelopes, LongConsumer waits) {
         this.cost = cost;
         this.window = window;
         this.envelopes = envelopes;
@@ -141,7 +143,7 @@ final class ProposalQueue {
     }
 
     /** The envelope of a group's command. All commands without one count as one session. */
-    static SessionCommand envelopeOf(byte[] command) {
+    static CommandEnvelope envelopeOf(byte[] command) {
         return SessionCommand.isIn(command) ? SessionCommand.of(command) : PLAIN;
     }
 
@@ -184,7 +186,7 @@ final class ProposalQueue {
 
     /** @param bypass gets the commands that need not wait */
     void add(Proposal proposal, long nowNanos, Consumer<Proposal> bypass) {
-        SessionCommand envelope = envelopes.apply(proposal.command(0));
+        CommandEnvelope envelope = envelopes.apply(proposal.command(0));
         if (proposal.count() > 1 && (isStateBusy || !mayWaitWhole(proposal, envelope))) {
             proposal.separate(single -> add(single, nowNanos, bypass));
         } else if (envelope.isOpen() || mayRepeatAtOnce(proposal, envelope)) {
@@ -210,22 +212,22 @@ final class ProposalQueue {
     }
 
     private boolean followsWaiting(byte[] command) {
-        SessionCommand envelope = envelopes.apply(command);
+        CommandEnvelope envelope = envelopes.apply(command);
         return envelope.after() > 0 && lastUpTo(envelope.session(), envelope.after()) != null;
     }
 
-    private boolean mayRepeatAtOnce(Proposal proposal, SessionCommand envelope) {
+    private boolean mayRepeatAtOnce(Proposal proposal, CommandEnvelope envelope) {
         return isDuplicate(envelope)
                 && window.admits(proposal.bytes())
                 && lastUpTo(envelope.session(), envelope.sequence()) == null;
     }
 
-    private boolean isDuplicate(SessionCommand envelope) {
+    private boolean isDuplicate(CommandEnvelope envelope) {
         return envelope.sequence() <= appended.get(salted(envelope.session()));
     }
 
     /** Whether a run has only new commands of one session, with about one timeout. Then the queue's cost is per run. */
-    private boolean mayWaitWhole(Proposal run, SessionCommand first) {
+    private boolean mayWaitWhole(Proposal run, CommandEnvelope first) {
         Waiting last = lastUpTo(first.session(), Long.MAX_VALUE);
         boolean isRetry = first.sequence() != UNNUMBERED && last != null && lastSequenceOf(last) >= first.sequence();
         if (isRetry || first.isOpen() || isDuplicate(first)) {
@@ -234,7 +236,7 @@ final class ProposalQueue {
         long millis = run.timeoutMillis(0);
         long sequence = first.sequence();
         for (int i = 1; i < run.count(); i++) {
-            SessionCommand next = envelopes.apply(run.command(i));
+            CommandEnvelope next = envelopes.apply(run.command(i));
             long spread = run.timeoutMillis(i) - millis;
             if (next.isOpen()
                     || next.session() != first.session()
@@ -247,7 +249,7 @@ final class ProposalQueue {
         return true;
     }
 
-    private void enqueue(Proposal proposal, SessionCommand envelope, long nowNanos) {
+    private void enqueue(Proposal proposal, CommandEnvelope envelope, long nowNanos) {
         long timeout = timeoutNanos(proposal);
         // The time that it needs in the log: for the entries ahead of it, and at least for itself.
         long aheadNanos =
@@ -280,7 +282,7 @@ final class ProposalQueue {
     }
 
     /** The commands of a run keep its place, so that their retries can replace them. */
-    private void separateRetriedRun(SessionCommand retry) {
+    private void separateRetriedRun(CommandEnvelope retry) {
         Waiting run = retry.sequence() == UNNUMBERED ? null : lastUpTo(retry.session(), retry.sequence());
         if (run == null || run.proposal.count() == 1 || lastSequenceOf(run) < retry.sequence()) {
             return;

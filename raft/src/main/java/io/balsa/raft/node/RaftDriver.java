@@ -22,9 +22,9 @@ import io.balsa.raft.node.handoff.Reports;
 import io.balsa.raft.node.membership.MembershipWatch;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
 import java.util.List;
@@ -118,7 +118,7 @@ final class RaftDriver implements Task {
             Optional<HostHeartbeats.Replica> heartbeats,
             Vitals vitals,
             DriverWatch watch,
-            Function<byte[], SessionCommand> envelopes) {}
+            Function<byte[], CommandEnvelope> envelopes) {}
 
     /**
      * @param wakeup signals this task

@@ -24,6 +24,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ClusterHealth;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
@@ -45,7 +46,6 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
 import java.util.Collection;
@@ -777,7 +777,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
          * can take turns at the leader's log. It must be quick, and accept any bytes. Internal; the coordination
          * service sets it.
          */
-        public Builder envelopes(Function<byte[], SessionCommand> value) {
+        public Builder envelopes(Function<byte[], CommandEnvelope> value) {
             description.envelopes = Objects.requireNonNull(value, "envelopes");
             return this;
         }

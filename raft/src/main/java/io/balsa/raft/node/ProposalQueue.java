@@ -45,7 +45,7 @@ final class ProposalQueue {
     /** The sequence number of commands without a session, which keep the order of their arrival. */
     private static final long UNNUMBERED = 0;
 
-    private static final CommandEnvelope PLAIN = new SessionCommand(false, 0, UNNUMBERED, 0, 0);
+    private static final CommandEnvelope PLAIN = new CommandEnvelope(false, 0, UNNUMBERED, 0);
 
     /** The least time that a rejection is given to reach its client, unless the timeout is short. */
     private static final long MIN_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -80,7 +80,7 @@ final class ProposalQueue {
 
         /** A key for searches in {@link #bySession}. */
         static Waiting key(long session, long sequence, long arrival) {
-            return new Waiting(null, new SessionCommand(false, session, sequence, 0, 0), arrival, 0, 0, 0, 0);
+            return new Waiting(null, new CommandEnvelope(false, session, sequence, 0), arrival, 0, 0, 0, 0);
         }
     }
 
@@ -144,7 +144,11 @@ final class ProposalQueue {
 
     /** The envelope of a group's command. All commands without one count as one session. */
     static CommandEnvelope envelopeOf(byte[] command) {
-        return SessionCommand.isIn(command) ? SessionCommand.of(command) : PLAIN;
+        if (!SessionCommand.isIn(command)) {
+            return PLAIN;
+        }
+        SessionCommand header = SessionCommand.of(command);
+        return new CommandEnvelope(header.isOpen(), header.session(), header.sequence(), header.after());
     }
 
     boolean isEmpty() {

@@ -1,6 +1,5 @@
 package io.balsa.raft.sessions;
 
-import io.balsa.raft.port.CommandEnvelope;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -17,8 +16,7 @@ import java.util.Arrays;
  * @param after the nearest earlier command that the client has not given up; 0 for none
  * @param acknowledged the highest number whose result, and all earlier ones, the client no longer needs
  */
-public record SessionCommand(boolean isOpen, long session, long sequence, long after, long acknowledged)
-        implements CommandEnvelope {
+public record SessionCommand(boolean isOpen, long session, long sequence, long after, long acknowledged) {
     /** The command format that members announce if they know this envelope. */
     public static final int FORMAT = 1;
 

@@ -2,7 +2,7 @@ package io.balsa.statemachine.node;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.statemachine.proto.Command;
 import java.io.IOException;
 
@@ -25,7 +25,7 @@ public final class CommandEnvelopes {
      * Reads the header of a command. Anything else counts as a command without a session; the state machine rejects it
      * later.
      */
-    public static SessionCommand of(byte[] command) {
+    public static CommandEnvelope of(byte[] command) {
         long session = 0;
         long sequence = 0;
         long after = 0;
@@ -57,12 +57,12 @@ public final class CommandEnvelopes {
         // An ID is easy to guess. With the check, no client can displace the commands of another.
         return session == 0 || sequence <= 0
                 ? withoutSession(command)
-                : new SessionCommand(false, session ^ (check << Integer.SIZE), sequence, after, 0);
+                : new CommandEnvelope(false, session ^ (check << Integer.SIZE), sequence, after);
     }
 
     /** Nothing tells their senders apart, and they owe each other no order. So small ones pass large ones. */
-    private static SessionCommand withoutSession(byte[] command) {
+    private static CommandEnvelope withoutSession(byte[] command) {
         int sizeClass = Integer.numberOfLeadingZeros(command.length / SMALLEST_CLASS_BYTES) / 2;
-        return new SessionCommand(false, Long.MIN_VALUE + sizeClass, 0, 0, 0);
+        return new CommandEnvelope(false, Long.MIN_VALUE + sizeClass, 0, 0);
     }
 }

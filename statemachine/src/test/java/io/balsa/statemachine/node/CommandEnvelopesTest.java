@@ -2,7 +2,7 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.statemachine.proto.CloseSession;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.KeepAlive;
@@ -41,7 +41,7 @@ class CommandEnvelopesTest {
         return Command.newBuilder().setVersion(1).setSession(42).setSequence(7);
     }
 
-    private static SessionCommand of(Command.Builder command) {
+    private static CommandEnvelope of(Command.Builder command) {
         return CommandEnvelopes.of(command.build().toByteArray());
     }
 }

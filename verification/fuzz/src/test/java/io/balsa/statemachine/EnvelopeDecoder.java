@@ -6,7 +6,7 @@ import io.balsa.fuzz.Choices;
 import io.balsa.fuzz.Decoder;
 import io.balsa.fuzz.MessageFiller;
 import io.balsa.raft.network.RawInput;
-import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.statemachine.node.CommandEnvelopes;
 import io.balsa.statemachine.proto.Command;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class EnvelopeDecoder implements Decoder {
         byte[] command = choices.flip()
                 ? new MessageFiller(choices).fill(Command.getDefaultInstance()).toByteArray()
                 : choices.rest();
-        SessionCommand envelope = CommandEnvelopes.of(command);
+        CommandEnvelope envelope = CommandEnvelopes.of(command);
         Check.that(!envelope.isOpen() && envelope.sequence() >= 0, "it would bypass the queue: " + envelope);
         Command parsed;
         try {

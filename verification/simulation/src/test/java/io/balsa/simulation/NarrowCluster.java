@@ -10,8 +10,8 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import io.balsa.simulation.internal.machines.SimulatedClock;
@@ -164,7 +164,7 @@ final class NarrowCluster {
                     .hardState(new MemoryHardStateStorage())
                     .transport(this)
                     .stateMachine(new CounterMachine())
-                    .envelopes(command -> new SessionCommand(false, command[0], 0, 0, 0))
+                    .envelopes(command -> new CommandEnvelope(false, command[0], 0, 0))
                     .clock(clock)
                     .options(RaftOptions.builder()
                             .electionTimeout(Duration.ofSeconds(host == 0 ? 3 : 10))

@@ -298,7 +298,7 @@ final class ProposalQueue {
                         new Waiting(
                                 single,
                                 envelopes.apply(single.command(0)),
-                                arrival.getAndIncrement(),
+                                arrival.value++,
                                 run.arrivalNanos,
                                 run.finishTag,
                                 run.expiryNanos,

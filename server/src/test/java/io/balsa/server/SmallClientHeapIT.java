@@ -143,6 +143,8 @@ class SmallClientHeapIT {
                         System.out.println("failed: " + failure);
                     }
                 }
+                // HotSpot clears soft references early if its last collection left the heap full, even of garbage.
+                System.gc();
                 // Several pages that do fit.
                 session.keyValues().list(KeyRange.of("large/").withValues().first(40));
             }

@@ -40,7 +40,7 @@ public interface ValueWriter extends AutoCloseable {
     /** Starts to acquire a lock that is free, and releases it at once. Does not wait. */
     void lock(String name, ReplicationGroup.Completion completion);
 
-    /** Acquires a free lock, and renews it until this client is closed. The result says whether it is still held. */
+    /** Acquires a free lock, and renews it. Call the result once, at the end: it says whether the lock has lasted. */
     default Callable<Boolean> hold(String name, Duration ttl) throws Exception {
         throw new UnsupportedOperationException("its held locks are not measured");
     }
@@ -116,7 +116,9 @@ public interface ValueWriter extends AutoCloseable {
 
         @Override
         public Callable<Boolean> hold(String name, Duration ttl) {
-            return NativeLock.on(session, LockOptions.renewing()).acquire(name, ttl)::isValid;
+            var lease = NativeLock.on(session, LockOptions.renewing()).acquire(name, ttl);
+            // Without the release, closing the session would log the lock as lost.
+            return () -> lease.isValid() && lease.release();
         }
 
         @Override

@@ -93,6 +93,13 @@ class SimulatedBulkWritesTest {
                     cluster.stall(1, 1_500);
                     cluster.stall(2, 1_500);
                 }),
+                Named.of("snapshots take most of both links for a while", cluster -> {
+                    for (int chunk = 0; chunk < 30; chunk++) {
+                        cluster.stall(1, 80);
+                        cluster.stall(2, 80);
+                        cluster.pass(100);
+                    }
+                }),
                 Named.of("the disks are slow for a while", cluster -> {
                     cluster.syncMillis = 300;
                     cluster.pass(2_000);

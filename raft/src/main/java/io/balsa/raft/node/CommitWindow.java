@@ -168,9 +168,13 @@ final class CommitWindow {
         return term == 0 || bytes < MIN_BYTES || bytes + proposalBytes <= limitBytes();
     }
 
-    /** Whether the next batch should leave before it takes more of the proposals that wait. */
+    /**
+     * Whether the next batch should leave before it takes more of the proposals that wait. Each stage handles a batch
+     * as a whole, so one that takes longer than the slack would miss the target without any queue, and lower the limit.
+     */
     boolean isBatchFull() {
-        return term != 0 && nextBatchBytes >= Math.max(MIN_BYTES, limitBytes() / MIN_BATCHES);
+        long fullBytes = Math.min(limitBytes() / MIN_BATCHES, (long) (bytesPerNano * SLACK_NANOS));
+        return term != 0 && nextBatchBytes >= Math.max(MIN_BYTES, fullBytes);
     }
 
     /**

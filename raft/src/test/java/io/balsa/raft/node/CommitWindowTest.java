@@ -53,6 +53,20 @@ class CommitWindowTest {
     }
 
     @Test
+    void aBatchOverALongRoundTripHoldsOnlyWhatCommitsInTheSlack() {
+        learn(100);
+        window.add(20 * VALUE);
+        window.appended(++lastIndex, nowNanos);
+        commitAfter(200);
+
+        window.add(2 * VALUE);
+        assertThat(window.isBatchFull()).isFalse();
+        window.add(VALUE);
+        assertThat(window.isBatchFull()).isTrue();
+        assertThat(window.admits(15 * VALUE)).isTrue();
+    }
+
+    @Test
     void aLightLoadDoesNotLowerTheLimit() {
         learn(10);
         window.add(100);

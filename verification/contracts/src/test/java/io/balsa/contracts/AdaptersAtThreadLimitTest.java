@@ -51,7 +51,7 @@ class AdaptersAtThreadLimitTest {
     void redisRenewsDuringTheShortage(ThreadLimit limit) throws Exception {
         try (RedisProcess server = new RedisProcess(limit.directory()).start();
                 DistributedLock locks = RedisLock.connect("redis://127.0.0.1:" + server.port())) {
-            locks.acquire("connects", TTL).close();
+            await().ignoreExceptions().until(() -> locks.withLock(List.of("connects"), TIMES, held -> true));
             limit.reach("balsa-lock-redis");
             assertThatThrownBy(() -> locks.withLock(
                             List.of("job"),

@@ -159,6 +159,11 @@ final class CommitWindow {
         return 2 * loneNanos + SLACK_NANOS;
     }
 
+    /** How long the group needs to commit so many bytes; without limit while its rate is unknown. */
+    long nanosFor(long count) {
+        return (long) (count / bytesPerNano);
+    }
+
     private long limitBytes() {
         return isProbing ? 0 : (long) (bytesPerNano * (double) targetNanos());
     }

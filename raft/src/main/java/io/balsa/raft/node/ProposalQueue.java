@@ -61,6 +61,7 @@ final class ProposalQueue {
      * @param arrival unique; a run also owns the next numbers, one per command
      * @param finishTag the virtual time at which it is done, in bytes
      * @param expiryNanos when it is too late to append it, if it is in {@link #byExpiry}
+     * @param graceNanos the part of a slow transfer that {@code expiryNanos} includes; see {@link #transferBehind}
      */
     private record Waiting(
             Proposal proposal,
@@ -69,7 +70,8 @@ final class ProposalQueue {
             long arrivalNanos,
             long finishTag,
             long expiryNanos,
-            long deadlineNanos) {
+            long deadlineNanos,
+            long graceNanos) {
         long session() {
             return envelope.session();
         }
@@ -80,7 +82,12 @@ final class ProposalQueue {
 
         /** A key for searches in {@link #bySession}. */
         static Waiting key(long session, long sequence, long arrival) {
-            return new Waiting(null, new CommandEnvelope(false, session, sequence, 0), arrival, 0, 0, 0, 0);
+            return new Waiting(null, new CommandEnvelope(false, session, sequence, 0), arrival, 0, 0, 0, 0, 0);
+        }
+
+        Waiting withGrace(long nanos) {
+            long expiry = expiryNanos - graceNanos + nanos;
+            return new Waiting(proposal, envelope, arrival, arrivalNanos, finishTag, expiry, deadlineNanos, nanos);
         }
     }
 
@@ -276,10 +283,11 @@ final class ProposalQueue {
                     earlier.arrivalNanos,
                     earlier.finishTag,
                     hasExpiry ? earlier.expiryNanos : deadline - margin,
-                    hasExpiry ? earlier.deadlineNanos : deadline);
+                    hasExpiry ? earlier.deadlineNanos : deadline,
+                    earlier.graceNanos);
         } else {
             long finishTag = Math.max(virtualTime, earlier == null ? 0 : earlier.finishTag) + proposal.bytes();
-            waiting = new Waiting(proposal, envelope, arrivals, nowNanos, finishTag, deadline - margin, deadline);
+            waiting = new Waiting(proposal, envelope, arrivals, nowNanos, finishTag, deadline - margin, deadline, 0);
             arrivals += proposal.count();
         }
         insert(waiting, expires);
@@ -302,7 +310,8 @@ final class ProposalQueue {
                                 run.arrivalNanos,
                                 run.finishTag,
                                 run.expiryNanos,
-                                run.deadlineNanos),
+                                run.deadlineNanos,
+                                run.graceNanos),
                         expires));
     }
 
@@ -348,10 +357,13 @@ final class ProposalQueue {
                 && !isStateBusy
                 && overtakingBytes + regular.proposal.bytes() <= urgent.proposal.bytes() / OVERTAKING_DIVISOR;
         Waiting next = urgent == null || overtakes ? regular : urgent;
-        long ownNanos = byExpiry.contains(next) ? next.deadlineNanos : nowNanos + timeoutNanos(next.proposal);
+        long ownNanos =
+                byExpiry.contains(next) ? next.deadlineNanos + next.graceNanos : nowNanos + timeoutNanos(next.proposal);
         boolean isTightest = backlog <= behindTightest || ownNanos - tightestNanos <= 0;
         long deadlineNanos = isTightest ? ownNanos : tightestNanos;
-        if (!tryLeave(next.proposal, fits(next.proposal, backlog, deadlineNanos - nowNanos))) {
+        // A deadline can run out in the log while the state is idle. That must not make the state count as busy.
+        long remainingNanos = Math.max(deadlineNanos - nowNanos, isStateBusy ? 0 : CommitWindow.SLACK_NANOS);
+        if (!tryLeave(next.proposal, fits(next.proposal, backlog, remainingNanos))) {
             return null;
         }
         tightestNanos = deadlineNanos;
@@ -390,6 +402,12 @@ final class ProposalQueue {
     void expire(long nowNanos) {
         while (!byExpiry.isEmpty() && byExpiry.first().expiryNanos - nowNanos <= 0) {
             Waiting late = byExpiry.first();
+            long graceNanos = transferBehind(late);
+            if (graceNanos > late.graceNanos) {
+                remove(late);
+                insert(late.withGrace(graceNanos), true);
+                continue;
+            }
             reject(late, nowNanos);
             if (late.sequence() != UNNUMBERED) {
                 Waiting from = Waiting.key(late.session(), late.sequence(), 0);
@@ -397,6 +415,21 @@ final class ProposalQueue {
                         .forEach(later -> reject(later, nowNanos));
             }
         }
+    }
+
+    /**
+     * For how long a slow link may have stopped the client's clock since this proposal arrived, by bringing the later
+     * ones of its session. Their deadlines are then later by as much. A link that is slower than the log causes no
+     * queue, so their bytes bound that time. They count twice, since the log speeds up once a shared link is free.
+     */
+    private long transferBehind(Waiting late) {
+        if (isStateBusy || late.sequence() == UNNUMBERED) {
+            return 0;
+        }
+        Waiting last = lastUpTo(late.session(), Long.MAX_VALUE);
+        return Math.min(
+                Math.min(last.arrivalNanos - late.arrivalNanos, last.deadlineNanos - late.deadlineNanos),
+                window.nanosFor(2 * (last.finishTag - late.finishTag)));
     }
 
     private void reject(Waiting late, long nowNanos) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order in which proposals leave the queue while the log is scarce. */
@@ -131,6 +132,40 @@ class ProposalQueueTest {
 
         assertThat(late).allMatch(proposal -> ApplyCost.CONGESTED.equals(proposal.getNow(null)));
         assertThat(poll()).isSameAs(other);
+    }
+
+    /** The log commits 640 KB per second. Without a later command, the first one is rejected after 4,550 ms. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a slow link has held it up,        1, 1000000,  5000, 6550",
+        "the clock of its client has run,   1, 1000000,  3000, 4550",
+        "its timeout is longer,             1, 1000000, 60000, 6550",
+        "it is too small to fill a link,    1,     100,  5000, 4550",
+        "it belongs to another session,     2, 1000000,  5000, 4550"
+    })
+    void aLaterCommandShowsForHowLongASlowLinkHasExtendedATimeout(
+            String description, long session, int bytes, long timeoutMillis, long rejectedMillis) {
+        window.appended(1, 0);
+        window.observe(1, 1, 100 * MILLI);
+        window.add(1 << 20);
+        Proposal first = add(1, LARGE, 5_000);
+        nowNanos += 2_000 * MILLI;
+        add(session, bytes, timeoutMillis);
+
+        queue.expire((rejectedMillis - 10) * MILLI);
+        assertThat(first.isAnswered()).isFalse();
+        queue.expire((rejectedMillis + 10) * MILLI);
+        assertThat(first.getNow(null)).isEqualTo(ApplyCost.CONGESTED);
+    }
+
+    @Test
+    void aDeadlineThatPassesInTheLogDoesNotHoldUpOthersForAnIdleState() {
+        add(1, SMALL, 1_000);
+        Proposal next = add(2, LARGE, 60_000);
+        poll();
+        window.rejected();
+
+        assertThat(queue.poll(1, 2_000 * MILLI)).isSameAs(next);
     }
 
     @Test

@@ -59,6 +59,9 @@ final class CommandOrder {
     /** The last rejection by an overloaded leader; null once the window was empty, or that leader is gone. */
     private FailedAttempts backpressure;
 
+    /** Whether the leader's log was too slow for a command since the window was last empty. */
+    private boolean isCongested;
+
     private boolean isBlocked;
     private long blockedNanos;
 
@@ -163,6 +166,11 @@ final class CommandOrder {
         maxSent = Integer.MAX_VALUE;
     }
 
+    /** Called when a command has waited too long for the leader's log. That restricts only the present burst. */
+    void noteCongestion() {
+        isCongested = true;
+    }
+
     /** @param isAnswered whether the cluster has decided on the command, by applying or rejecting it */
     void remove(WindowCall call, boolean isAnswered) {
         if (call == first && isAnswered) {
@@ -189,6 +197,10 @@ final class CommandOrder {
             call.later.earlier = call.earlier;
         }
         backpressure = first == null ? null : backpressure;
+        if (first == null && isCongested) {
+            isCongested = false;
+            reopen();
+        }
         call.isOrdered = false;
         call.earlier = null;
         call.later = null;

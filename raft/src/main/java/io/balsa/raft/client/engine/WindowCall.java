@@ -101,6 +101,9 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         givesUp = false;
         isOverloaded = response instanceof ClientResponse.Busy
                 && (response.equals(ApplyCost.OVERLOADED) || response.equals(ApplyCost.CONGESTED));
+        if (isOverloaded && response.equals(ApplyCost.CONGESTED)) {
+            order.noteCongestion();
+        }
         if (response instanceof ClientResponse.Busy && response.equals(ApplyCost.REPLACED)) {
             order.reopen();
             dispatcher.loop().execute(window::startWaiting);

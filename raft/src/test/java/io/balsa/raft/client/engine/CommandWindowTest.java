@@ -6,6 +6,7 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -310,6 +311,19 @@ class CommandWindowTest {
         started.get(1).respond();
         started.get(2).respond();
         assertThat(attempts()).hasSize(11).endsWith("4 after 3", "5 after 4", "6 after 5");
+    }
+
+    @Test
+    void theNextBurstAfterACongestedLogIsSentAtOnce() {
+        widen(CommandWindow.Guarantee.IN_ORDER);
+        add(1);
+        started.get(0).respond(ApplyCost.CONGESTED);
+        time.advance(100);
+        started.get(0).respond();
+
+        add(5);
+
+        assertThat(attempts()).hasSize(7).endsWith("6 after 5");
     }
 
     static List<ClientResponse> withoutALeader() {

@@ -404,7 +404,7 @@ final class ProposalQueue {
             Waiting late = byExpiry.first();
             long graceNanos = transferBehind(late);
             if (graceNanos > late.graceNanos) {
-                remove(late);
+                var unused = remove(late);
                 insert(late.withGrace(graceNanos), true);
                 continue;
             }

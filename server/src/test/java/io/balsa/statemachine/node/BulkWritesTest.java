@@ -269,6 +269,10 @@ class BulkWritesTest {
                 assertThat(value).isEmpty();
             } else if (failure == null) {
                 assertThat(value.orElseThrow().version()).isOne();
+            } else if (closes && failure.getMessage().contains("is not the leader")) {
+                // It was rejected as not applied, and a follower sent its retry to the port that was just closing.
+                assertThat(failure).hasMessageContaining("the connection was lost");
+                assertThat(value).isEmpty();
             } else {
                 assertThat(value.map(KeyValue::revision).orElse(Long.MAX_VALUE))
                         .as("%s was in the log: %s", write.key, failure)

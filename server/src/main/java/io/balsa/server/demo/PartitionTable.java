@@ -73,7 +73,9 @@ final class PartitionTable {
 
     private String row(String name) {
         PartitionTraffic node = traffic.get(name);
-        boolean isWaiting = System.nanoTime() - node.askedNanos > SLOW_NANOS;
+        // A busy host delays even the refusals of a node without a quorum.
+        boolean isWaiting =
+                System.nanoTime() - node.askedNanos > SLOW_NANOS && !node.order.equals(PartitionNode.NO_QUORUM);
         return String.format(
                 Locale.ROOT,
                 ROW,

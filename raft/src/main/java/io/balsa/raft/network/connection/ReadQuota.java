@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  * Limits how much of one connection an event loop reads before it serves the others. Netty reads up to a MiB, which
  * may be thousands of requests. On a slow host, a few such clients would keep all keep-alives waiting for longer than
  * a session lives. So a <em>turn</em> of a connection lasts about {@link #TURN_NANOS}, and a <em>round</em>, after
- * which it has its next turn, about {@link #ROUND_NANOS}. Its reads become smaller while either takes longer. Used on
- * the event loop.
+ * which it has its next turn, about {@link #ROUND_NANOS}. Its reads become smaller while either takes longer. If that
+ * is not enough, it waits in the {@link FloodQueue}. Used on the event loop.
  */
 // Netty's own allocators return the deprecated type of handle.
 @SuppressWarnings("deprecation")
@@ -40,7 +40,13 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     private static final int MAX_MEAN_BYTES = 8 << 10;
 
     private final LongSupplier clock;
-    private boolean isEnforced;
+    private final FloodQueue floods;
+
+    /** Called when {@link #isPaused} has changed; null unless the quota is enforced. */
+    private Runnable onPauseChange;
+
+    private Runnable showLife;
+    private boolean isPaused;
 
     /** The size of a read. Below {@link #MAX_BYTES}, a turn also ends after so many bytes. */
     private int limitBytes = MAX_BYTES;
@@ -55,22 +61,32 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     private int readBytes;
     private boolean wasReadFull;
 
-    ReadQuota(LongSupplier clock) {
+    ReadQuota(LongSupplier clock, FloodQueue floods) {
         this.clock = clock;
+        this.floods = floods;
         maxMessagesPerRead(MAX_READS);
     }
 
     /**
      * Applies the quota of a connection that a {@link Listener} has accepted. For any other, the result has no effect.
+     *
+     * @param onPauseChange must stop or resume the reads of the connection, as {@link #isPaused} says
+     * @param showLife sends the client something that it ignores
      */
-    public static ReadQuota enforceOn(Channel channel) {
+    public static ReadQuota enforceOn(Channel channel, Runnable onPauseChange, Runnable showLife) {
         ReadQuota quota = channel.config().getRecvByteBufAllocator() instanceof ReadQuota own
                 ? own
-                : new ReadQuota(System::nanoTime);
-        quota.isEnforced = true;
+                : new ReadQuota(System::nanoTime, new FloodQueue(System::nanoTime, task -> {}));
+        quota.onPauseChange = onPauseChange;
+        quota.showLife = showLife;
         quota.limitBytes = INITIAL_BYTES;
         quota.beganNanos = quota.clock.getAsLong();
         return quota;
+    }
+
+    /** Whether the connection must not be read now. */
+    public boolean isPaused() {
+        return isPaused;
     }
 
     /** Called when all requests of a turn have been passed on. */
@@ -88,12 +104,27 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
                 limitBytes = Math.min(MAX_BYTES, 2 * limitBytes);
             }
             endedNanos = nowNanos;
+            if (isFlood
+                    && isUsedUp
+                    && !isPaused
+                    && floods.pauses(new FloodQueue.Flood(nowNanos - beganNanos, () -> pause(false), showLife))) {
+                pause(true);
+            }
         }
         hasWaited = isUsedUp && wasReadFull;
     }
 
+    private void pause(boolean pauses) {
+        isPaused = pauses;
+        onPauseChange.run();
+    }
+
+    private boolean isEnforced() {
+        return onPauseChange != null;
+    }
+
     private boolean isTurnOver() {
-        return isEnforced
+        return isEnforced()
                 && readBytes >= limitBytes
                 && (limitBytes < MAX_BYTES || clock.getAsLong() - beganNanos > TURN_NANOS);
     }
@@ -114,8 +145,12 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
         @Override
         public void reset(ChannelConfig config) {
             super.reset(config);
-            beganNanos = isEnforced ? clock.getAsLong() : 0;
+            beganNanos = isEnforced() ? clock.getAsLong() : 0;
             readBytes = 0;
+            if (isEnforced() && !hasWaited && !floods.isEmpty()) {
+                // It may be the next flood.
+                limitBytes = MIN_BYTES;
+            }
         }
 
         @Override

@@ -58,6 +58,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /** Rejections are not charged, so only this many wait for the end of a read. */
     private static final int MAX_QUEUED_REJECTIONS = 16;
 
+    /** A correlation id that no client reaches. */
+    private static final long NO_REQUEST = Long.MAX_VALUE;
+
     private static final Log LOG = Log.of(ClientConnection.class);
     private static final ClientResponseFrame KEEP_ALIVE = ClientResponseFrame.newBuilder()
             .setKeepAlive(ClientResponseFrame.KeepAlive.getDefaultInstance())
@@ -131,7 +134,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     @Override
     public void handlerAdded(ChannelHandlerContext newContext) {
         context = newContext;
-        quota = ReadQuota.enforceOn(context.channel());
+        quota = ReadQuota.enforceOn(context.channel(), this::updateReading, () -> reportProgress(NO_REQUEST));
         writer = new ResponseWriter(
                 context, capacity.responses(), window, limits.maxUnsentBytes(), this::advanceWaiting);
         FrameDecoder frames = context.pipeline().get(FrameDecoder.class);
@@ -307,8 +310,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         CompletableFuture<ClientResponse> future =
                 submit(groups == null ? service : pending.groupOf(id).orElse(groups), request);
         if (future instanceof ProgressFuture running) {
-            // An older client knows no request with the negated id, and ignores this.
-            running.onProgress(() -> enqueue(new Answered(-id, null, 0, new ClientResponse.Busy(""), 0)));
+            running.onProgress(() -> reportProgress(id));
         }
         future.whenComplete((response, failure) -> answered(
                 id,
@@ -316,6 +318,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
                 requestBytes,
                 failure == null && response != null ? response : ResponseFrames.failed(request, failure),
                 waited));
+    }
+
+    private void reportProgress(long id) {
+        // An older client knows no request with the negated id, and ignores this.
+        enqueue(new Answered(-id, null, 0, new ClientResponse.Busy(""), 0));
     }
 
     private static CompletableFuture<ClientResponse> submit(RaftService service, ClientRequest request) {
@@ -576,9 +583,13 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext sameContext) {
-        // No new requests are read while the client does not read its responses, so that these do not fill the memory.
-        context.channel().config().setAutoRead(context.channel().isWritable());
+        updateReading();
         context.fireChannelWritabilityChanged();
+    }
+
+    private void updateReading() {
+        // No new requests are read while the client does not read its responses, so that these do not fill the memory.
+        context.channel().config().setAutoRead(context.channel().isWritable() && !quota.isPaused());
     }
 
     @Override

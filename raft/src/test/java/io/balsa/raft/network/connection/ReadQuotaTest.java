@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +24,10 @@ class ReadQuotaTest {
     private static final int NETTYS_TURN_BYTES = 16 * MAX_BYTES;
 
     private long nowNanos;
-    private final ReadQuota quota = new ReadQuota(() -> nowNanos);
+    private final Deque<Runnable> nextRound = new ArrayDeque<>();
+    private final FloodQueue floods = new FloodQueue(() -> nowNanos, nextRound::add);
+    private final ReadQuota quota = new ReadQuota(() -> nowNanos, floods);
+    private final List<Boolean> pauses = new ArrayList<>();
     private final RecvByteBufAllocator.Handle handle = quota.newHandle();
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -36,7 +43,7 @@ class ReadQuotaTest {
     @ParameterizedTest
     @ValueSource(longs = {1_000, 20_000, 200_000})
     void aTurnOfAFloodTakesAboutItsQuota(long nanosPerRequest) {
-        assertThat(ReadQuota.enforceOn(channel)).isSameAs(quota);
+        assertThat(enforce()).isSameAs(quota);
 
         long bytes = settle(REQUEST_BYTES, nanosPerRequest);
 
@@ -45,7 +52,7 @@ class ReadQuotaTest {
 
     @Test
     void manyFloodsShareARound() {
-        ReadQuota.enforceOn(channel);
+        enforce();
         long roundNanos = 0;
 
         for (int i = 0; i < 10; i++) {
@@ -60,7 +67,7 @@ class ReadQuotaTest {
 
     @Test
     void thePauseAfterABurstIsNoRound() {
-        ReadQuota.enforceOn(channel);
+        enforce();
         settle(REQUEST_BYTES, 100);
 
         for (int i = 0; i < 2; i++) {
@@ -78,15 +85,16 @@ class ReadQuotaTest {
 
     @Test
     void readsGrowAgainWhenTheHostIsFast() {
-        ReadQuota.enforceOn(channel);
+        enforce();
         assertThat(settle(REQUEST_BYTES, TURN_NANOS)).isEqualTo(MIN_BYTES);
+        nextRound.remove().run();
 
         assertThat(settle(REQUEST_BYTES, 100)).isEqualTo(NETTYS_TURN_BYTES);
     }
 
     @Test
     void largeRequestsKeepLargeReadsOnASlowHost() {
-        ReadQuota.enforceOn(channel);
+        enforce();
 
         assertThat(settle(MAX_BYTES, 10 * TURN_NANOS)).isEqualTo(MAX_BYTES);
     }
@@ -96,6 +104,38 @@ class ReadQuotaTest {
         turn(REQUEST_BYTES, TURN_NANOS);
 
         assertThat(turn(REQUEST_BYTES, TURN_NANOS)).isEqualTo(NETTYS_TURN_BYTES);
+    }
+
+    @Test
+    void aNewFloodOnACrowdedLoopGetsTheSmallestReadAndThenWaits() {
+        enforce();
+        crowd();
+
+        int bytes = turn(REQUEST_BYTES, 100);
+        quota.endTurn(bytes / REQUEST_BYTES);
+
+        assertThat(bytes).isEqualTo(MIN_BYTES);
+        assertThat(pauses).containsExactly(true);
+        nextRound.remove().run();
+        nextRound.remove().run();
+        assertThat(pauses).containsExactly(true, false);
+    }
+
+    @Test
+    void largeRequestsDoNotWaitForFloods() {
+        enforce();
+        crowd();
+
+        assertThat(settle(MAX_BYTES, 10 * TURN_NANOS)).isEqualTo(MAX_BYTES);
+        assertThat(pauses).isEmpty();
+    }
+
+    private ReadQuota enforce() {
+        return ReadQuota.enforceOn(channel, () -> pauses.add(quota.isPaused()), () -> {});
+    }
+
+    private void crowd() {
+        floods.pauses(new FloodQueue.Flood(2 * ReadQuota.ROUND_NANOS, () -> {}, () -> {}));
     }
 
     /** Returns the bytes of the last of several turns. */

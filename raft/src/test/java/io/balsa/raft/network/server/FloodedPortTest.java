@@ -1,0 +1,126 @@
+package io.balsa.raft.network.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.RawConnection;
+import io.balsa.raft.network.wire.ClientCodec;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.proto.ClientResponseFrame;
+import io.balsa.testrules.TestTimeouts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Many clients flood a port whose CPU is slow. A busier machine only lets fewer of their requests pass a quiet one. */
+@Tag("slow")
+@Timeout(TestTimeouts.TEST_SECONDS)
+class FloodedPortTest {
+    private static final int FLOODS = 40;
+    private static final int REQUESTS = 200;
+    private static final int BYTES = 100;
+    private static final int PROBES = 8;
+    private static final byte QUIET = -1;
+    private static final Duration COST = Duration.ofMillis(3);
+
+    /** About so many requests fit into the smallest read. */
+    private static final int TURN = 10;
+
+    @AutoClose
+    private final OpenParts parts = new OpenParts("the test");
+
+    private final CompletableFuture<List<Integer>> passedPerProbe = new CompletableFuture<>();
+    private final CompletableFuture<RawConnection> quiet = new CompletableFuture<>();
+
+    // Used by the thread of the port.
+    private final Set<Byte> heard = new HashSet<>();
+    private final List<Integer> passed = new ArrayList<>();
+
+    @Test
+    void aQuietClientWaitsForAFewTurnsAndEachFloodHearsFromTheServer() throws IOException {
+        NodeIdentity self = NodeIdentity.ofThisRun("test", NodeId.of("n1"), NodeIdentity.randomId(), "n1:7000");
+        NettyServiceServer server = parts.keep(
+                "server",
+                new NettyServiceServer(self, new HostAndPort("127.0.0.1", 0), this::serve, ServiceLimits.DEFAULT));
+        List<RawConnection> floods = new ArrayList<>();
+        for (int i = 0; i < FLOODS; i++) {
+            floods.add(connect(server));
+        }
+        RawConnection other = connect(server);
+
+        for (byte i = 0; i < FLOODS; i++) {
+            for (int id = 1; id <= REQUESTS; id++) {
+                send(floods.get(i), i, id);
+            }
+        }
+        quiet.complete(other);
+
+        assertThat(passedPerProbe.join()).hasSize(PROBES).allMatch(count -> count <= FLOODS * TURN / 4);
+        int signsOfLife = 0;
+        for (RawConnection flood : floods) {
+            for (long id = 1; id <= REQUESTS; ) {
+                long answered = flood.readFrame(ClientResponseFrame.parser()).getCorrelationId();
+                if (answered < 0) {
+                    signsOfLife++;
+                } else {
+                    assertThat(answered).isEqualTo(id++);
+                }
+            }
+        }
+        assertThat(signsOfLife).isGreaterThanOrEqualTo(FLOODS / 2);
+    }
+
+    private CompletableFuture<ClientResponse> serve(ClientRequest request) {
+        byte client = ((ClientRequest.Propose) request).command()[0];
+        // Holds the first request until all floods are in their sockets.
+        RawConnection other = quiet.join();
+        if (client == QUIET && passed.size() == PROBES) {
+            passedPerProbe.complete(List.copyOf(passed));
+        } else if (client == QUIET || (heard.add(client) && heard.size() == FLOODS)) {
+            passed.add(0);
+            send(other, QUIET, passed.size());
+        } else if (!passedPerProbe.isDone()) {
+            work();
+            if (!passed.isEmpty()) {
+                passed.set(passed.size() - 1, passed.get(passed.size() - 1) + 1);
+            }
+        }
+        return CompletableFuture.completedFuture(new ClientResponse.NoRoom("full"));
+    }
+
+    /** Stands for a slow CPU. */
+    private static void work() {
+        for (long began = System.nanoTime(); System.nanoTime() - began < COST.toNanos(); ) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private RawConnection connect(NettyServiceServer server) throws IOException {
+        RawConnection connection = parts.keep("client", new RawConnection(server.port()));
+        connection.greet(RawConnection.clientHello("test"));
+        return connection;
+    }
+
+    private static void send(RawConnection connection, byte client, long id) {
+        byte[] command = new byte[BYTES];
+        command[0] = client;
+        try {
+            connection.writeFrame(ClientCodec.toFrame(id, new ClientRequest.Propose(command)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -21,6 +21,9 @@ public interface LinkConnection {
 
     void close();
 
+    /** Whether two open connections of a link end at one server. Behind a load balancer they may not. */
+    boolean hasServerOf(LinkConnection other);
+
     /** Opens connections to one server. */
     @FunctionalInterface
     interface Factory {

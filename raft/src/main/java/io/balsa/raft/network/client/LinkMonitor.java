@@ -75,6 +75,9 @@ final class LinkMonitor {
     private long nanosWithoutProgress;
     private boolean isLagging;
 
+    /** Whether responses still arrive long after the oldest ping was sent. The server then works through a queue. */
+    private boolean isTrickling;
+
     /** @param silenceNanos a connection is suspect if a ping has waited for this long and nothing has arrived */
     LinkMonitor(LinkLoop loop, long tickNanos, long silenceNanos) {
         this.loop = loop;
@@ -127,6 +130,7 @@ final class LinkMonitor {
             windowBytes = Math.min(MAX_WINDOW_BYTES, windowBytes + ping.bytes());
         }
         pongs++;
+        isTrickling = false;
         lastPongNanos = now;
         unconfirmedBytes -= ping.bytes();
         movedBytes += ping.bytes();
@@ -139,6 +143,7 @@ final class LinkMonitor {
 
     void tick(long nowNanos) {
         silentNanos = hasHeard || pings.isEmpty() ? 0 : silentNanos + tickNanos;
+        isTrickling |= hasHeard && !pings.isEmpty() && nowNanos - pings.peek().sentNanos() >= silenceNanos / 2;
         hasHeard = false;
         isLagging = !pings.isEmpty() && nowNanos - pings.peek().sentNanos() >= tickNanos / 2;
         if (hasBulkMoved()) {
@@ -197,7 +202,8 @@ final class LinkMonitor {
      */
     boolean isSlow(boolean hasBacklog) {
         boolean mayMoveUnseen = !pings.isEmpty() && pings.peek().bytes() >= BULK_BYTES;
-        return (isLagging || hasBacklog) && (nanosWithoutProgress < silenceNanos || mayMoveUnseen) && !isSilent();
+        boolean isMoving = nanosWithoutProgress < silenceNanos || mayMoveUnseen || isTrickling;
+        return (isLagging || hasBacklog) && isMoving && !isSilent();
     }
 
     /** Whether the connection may be dead. Its server may also be stopped or overloaded. */

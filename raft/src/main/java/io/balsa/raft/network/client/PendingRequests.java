@@ -28,6 +28,7 @@ final class PendingRequests {
     private Runnable timer;
 
     private long timerNanos;
+    private int upkeepCount;
 
     /**
      * @param clock the time that counts for timeouts, in nanoseconds; it may be slower than that of the loop
@@ -42,6 +43,7 @@ final class PendingRequests {
     void add(PendingRequest request) {
         long endNanos = request.startTimeout(clock.getAsLong());
         requests.put(request.id(), request);
+        upkeepCount += request.isUpkeep() ? 1 : 0;
         if (timer == null || endNanos - timerNanos < 0) {
             setTimer(endNanos);
         }
@@ -54,11 +56,18 @@ final class PendingRequests {
 
     /** Like {@link #find}. */
     PendingRequest remove(long id) {
-        return requests.remove(id);
+        PendingRequest request = requests.remove(id);
+        upkeepCount -= request != null && request.isUpkeep() ? 1 : 0;
+        return request;
     }
 
     boolean isEmpty() {
         return requests.isEmpty();
+    }
+
+    /** The upkeep that a spare connection should carry too. A flood usually has none, and is not searched then. */
+    List<PendingRequest> toCopy() {
+        return upkeepCount == 0 ? List.of() : inOrder(PendingRequest::mayBeCopied);
     }
 
     /** Some of the requests, in the order in which they were submitted. */
@@ -106,7 +115,7 @@ final class PendingRequests {
         if (next != Long.MAX_VALUE) {
             setTimer(now + Math.max(next, MIN_PAUSE_NANOS));
         }
-        overdue.forEach(request -> requests.remove(request.id()));
+        overdue.forEach(request -> remove(request.id()));
         overdue.forEach(onTimeout);
     }
 }

@@ -84,6 +84,12 @@ final class ServerConnection implements LinkConnection {
         return server;
     }
 
+    @Override
+    public boolean hasServerOf(LinkConnection other) {
+        return other instanceof ServerConnection sibling
+                && server.map(Handshake.Welcome::nodeId).equals(sibling.server.map(Handshake.Welcome::nodeId));
+    }
+
     // ---- sending ---------------------------------------------------------------------------------------------------
 
     @Override
@@ -225,7 +231,7 @@ final class ServerConnection implements LinkConnection {
                         isGreeting ? Greeting.hello(dialer.versions) : dialer.hello,
                         dialer.versions,
                         limits.maxFrameBytes(),
-                        limits.handshakeTimeoutMillis(),
+                        dialer.handshakeTimeoutMillis(),
                         new HandshakeOutcome(newChannel, isGreeting ? resolved : null)));
     }
 
@@ -314,6 +320,9 @@ final class ServerConnection implements LinkConnection {
         public void onRefused(String reason, String text) {
             if (!isCurrent()) {
                 return;
+            }
+            if (reason.equals(HandshakeDialer.SLOW)) {
+                dialer.noteSlowHandshake();
             }
             if (!isSpare) {
                 String line = "can't use " + address + ": " + text;

@@ -39,6 +39,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
     final RefusalLog refusals = new RefusalLog(LOG);
     private volatile Optional<Handshake.Welcome> server = Optional.empty();
     private int attempts;
+    private boolean wasHandshakeSlow;
     private Runnable onFailure = () -> {};
     /** Null if the client has other addresses to try. */
     private final StuckLink stuck;
@@ -128,7 +129,21 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
 
     void welcomed(Handshake.Welcome welcome) {
         server = Optional.of(welcome);
+        wasHandshakeSlow = false;
         refusals.forget(address.toString());
+    }
+
+    void noteSlowHandshake() {
+        wasHandshakeSlow = true;
+    }
+
+    /**
+     * Doubled after a timeout. A slow server works through abandoned handshakes too, so if all clients gave up early
+     * again and again, none would get through.
+     */
+    long handshakeTimeoutMillis() {
+        long millis = limits.handshakeTimeoutMillis();
+        return wasHandshakeSlow ? Math.max(millis, 2 * millis) : millis;
     }
 
     @Override

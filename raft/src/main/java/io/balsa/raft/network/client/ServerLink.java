@@ -245,7 +245,7 @@ public final class ServerLink implements RaftService {
     /** Sends waiting keep-alives and releases over the spare too. The state machine recognizes the one that comes second. */
     private void copyUpkeep() {
         if (isOpen(spare) && clearTicks == 0) {
-            for (PendingRequest request : pending.inOrder(PendingRequest::mayBeCopied)) {
+            for (PendingRequest request : pending.toCopy()) {
                 request.setCopy(Copy.IN_FLIGHT);
                 spare.send(request);
             }
@@ -265,14 +265,19 @@ public final class ServerLink implements RaftService {
             return;
         }
         boolean isApplied = response instanceof ClientResponse.Applied;
-        PendingRequest request = lane == main || isApplied ? pending.remove(id) : pending.find(id);
+        // The first connection may need a long time to report the same.
+        boolean hasLostLeader =
+                (response instanceof ClientResponse.NotLeader || response instanceof ClientResponse.Unknown)
+                        && lane != main
+                        && lane.connection.hasServerOf(main.connection);
+        PendingRequest request = lane == main || isApplied || hasLostLeader ? pending.remove(id) : pending.find(id);
         if (request == null) {
             return;
         }
         if (isApplied || (lane == main && !request.mayCopyBeApplied())) {
             request.complete(response);
-        } else if (lane == main) {
-            request.complete(lost(request, "it was not applied on one connection, but may be on another"));
+        } else if (lane == main || hasLostLeader) {
+            request.complete(lost(request, "it failed on one connection, but may be applied on another"));
         } else {
             // Behind a load balancer, the spare may lead to another server. So the first connection decides.
             request.setCopy(response instanceof ClientResponse.Unknown ? Copy.IN_DOUBT : Copy.REJECTED);
@@ -395,8 +400,7 @@ public final class ServerLink implements RaftService {
             // A link without requests takes no second connection from the server's limit.
             boolean isNeeded = isSilent
                     ? !pending.isEmpty()
-                    : slowTicks >= SLOW_TICKS
-                            && !pending.inOrder(PendingRequest::mayBeCopied).isEmpty();
+                    : slowTicks >= SLOW_TICKS && !pending.toCopy().isEmpty();
             if (isNeeded && now - spareRetryNanos >= 0) {
                 spare = new Lane(true);
             }

@@ -44,7 +44,7 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
         void onRefused(String reason, String text);
     }
 
-    private static final String SLOW = "SLOW";
+    public static final String SLOW = "SLOW";
     private static final String CLOSED = "CLOSED";
 
     private final Hello hello;

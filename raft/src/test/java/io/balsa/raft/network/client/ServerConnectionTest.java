@@ -7,7 +7,12 @@ import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.wire.FrameBatch;
 import io.balsa.raft.network.wire.ProtocolVersions;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.proto.Hello;
+import io.balsa.testrules.TestTimeouts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +37,22 @@ class ServerConnectionTest {
 
             connection.close();
             assertThat(FrameBatch.ofThread().size()).isZero();
+        }
+    }
+
+    @Test
+    void aHandshakeGetsTwiceTheTimeAfterOneHasTimedOut() throws IOException {
+        long patientMillis = TestTimeouts.DEFAULT.toMillis();
+        ServiceConnectionLimits limits =
+                new ServiceConnectionLimits(1 << 20, patientMillis, patientMillis, 20, patientMillis, 0);
+        try (ServerSocket mute = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                NettyRaftService client =
+                        new NettyRaftService(new HostAndPort("127.0.0.1", mute.getLocalPort()), "", limits)) {
+            for (int millis : new int[] {20, 40, 40}) {
+                assertThat(client.submit(new ClientRequest.Status()).join())
+                        .asString()
+                        .contains("no answer to the handshake within " + millis + " ms");
+            }
         }
     }
 }

@@ -35,6 +35,7 @@ class ServerLinkTest {
 
     private boolean isServerPaused;
     private boolean isServerFull;
+    private boolean isBehindLoadBalancer;
 
     private static final class VirtualLoop implements LinkLoop, Timer {
         private record Task(long nanos, long order, Runnable action) {}
@@ -108,6 +109,15 @@ class ServerLinkTest {
             }
         }
 
+        /** Lets the responses to pings wait behind requests that a slow server answers one by one. */
+        void trickle(long millis) {
+            isMute = true;
+            for (long passed = 0; passed < millis; passed += 500) {
+                events.received(100);
+                loop.run(500);
+            }
+        }
+
         void respond(ClientResponse response) {
             events.received(10);
             events.responded(requests.get(requests.size() - 1).id(), response);
@@ -133,6 +143,11 @@ class ServerLinkTest {
         @Override
         public void close() {
             isClosed = true;
+        }
+
+        @Override
+        public boolean hasServerOf(LinkConnection other) {
+            return !isBehindLoadBalancer;
         }
     }
 
@@ -299,12 +314,40 @@ class ServerLinkTest {
     }
 
     @Test
-    void aRejectedCopyLeavesTheDecisionToTheFirstConnection() {
+    void aCopyThatAnotherServerRejectsLeavesTheDecisionToTheFirstConnection() {
+        isBehindLoadBalancer = true;
         var keepAlive = keepAliveBehindADownload();
         connections.get(1).respond(NOT_LEADER);
         assertThat(keepAlive).isNotDone();
         first().respond(NOT_LEADER);
         assertThat(keepAlive).isCompletedWithValue(NOT_LEADER);
+    }
+
+    @Test
+    void aKeepAliveDoesNotWaitBehindADownloadAtAServerThatNoLongerLeads() {
+        List<ClientResponse> news = List.of(NOT_LEADER, new ClientResponse.Unknown("the leader has changed"));
+        var keepAlive = keepAliveBehindADownload();
+        for (ClientResponse response : news) {
+            connections.get(1).respond(response);
+            assertThat(keepAlive.getNow(null)).isInstanceOf(ClientResponse.Unknown.class);
+            keepAlive = send(new ClientRequest.Propose(new byte[1], true));
+        }
+    }
+
+    @Test
+    void aKeepAliveBypassesSmallRequestsAtASlowServer() {
+        park();
+        first().isMute = true;
+        var command = send(command(1));
+        first().trickle(10_000);
+        var keepAlive = send(new ClientRequest.Propose(new byte[1], true));
+        first().trickle(500);
+
+        assertThat(connections).hasSize(2);
+        connections.get(1).respond(APPLIED);
+        assertThat(keepAlive).isCompletedWithValue(APPLIED);
+        assertThat(command).isNotDone();
+        assertThat(first().isClosed).isFalse();
     }
 
     private CompletableFuture<?> callWithFiveSeconds() {

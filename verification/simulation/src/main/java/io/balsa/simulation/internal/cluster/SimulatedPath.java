@@ -173,6 +173,11 @@ public final class SimulatedPath implements LinkLoop {
             isDead = true;
         }
 
+        @Override
+        public boolean hasServerOf(LinkConnection other) {
+            return true;
+        }
+
         /** One direction of the connection. It sends one packet at a time, so that connections take turns. */
         private final class Stream {
             private final Direction direction;

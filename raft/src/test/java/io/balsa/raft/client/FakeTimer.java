@@ -32,6 +32,11 @@ public final class FakeTimer implements Timer {
         nowNanos = end;
     }
 
+    /** Advances the time without running a task, as when the client gets no CPU. */
+    public void stall(long millis) {
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
     public int scheduled() {
         return tasks.size();
     }

@@ -102,6 +102,46 @@ class RaftClientTest {
         assertThat(timer.scheduled()).isZero();
     }
 
+    @Test
+    void aSlowLeaderThatFindsTheStateFullGetsTheNextCommands() {
+        server("a");
+        server("b");
+        RaftClient client = client("a", "b");
+        client.tryFirstAsLeader("a");
+        assertThat(client.propose(COMMAND, FIVE_SECONDS, true)).isNotDone();
+        timer.advance(2_000);
+        assertThat(client.leaderAddress()).isEmpty();
+
+        server("a").unanswered.getFirst().complete(new ClientResponse.NoRoom("full"));
+
+        assertThat(client.leaderAddress()).contains("a");
+    }
+
+    @Test
+    void aResponseThatCameWhileTheClientWasStalledIsReadBeforeItsCallTimesOut() {
+        server("a");
+        CompletableFuture<?> call = client("a").propose(COMMAND, FIVE_SECONDS, false);
+        timer.stall(10_000);
+        timer.advance(0);
+
+        server("a").unanswered.getFirst().complete(new ClientResponse.Applied(1, COMMAND));
+
+        assertThat(call).isCompleted();
+    }
+
+    @Test
+    void aCallTimesOutAlthoughTheClientStallsAgainAndAgain() {
+        server("a");
+        CompletableFuture<?> call = client("a").propose(COMMAND, FIVE_SECONDS, false);
+
+        for (int i = 0; i < 2; i++) {
+            timer.stall(10_000);
+            timer.advance(0);
+        }
+
+        assertThat(failureOf(call)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
     /** A read with a timeout of 40 s, which the server a reports as running for this long. */
     private CompletableFuture<?> readRunningFor(int seconds) {
         server("a");

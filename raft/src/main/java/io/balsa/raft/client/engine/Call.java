@@ -454,6 +454,10 @@ public abstract class Call<T> extends ChargedCall {
             if (response instanceof ClientResponse.Unavailable && !(this instanceof StatusCall)) {
                 dispatcher.foundUnavailable();
             }
+            if (response instanceof ClientResponse.NoRoom && provesLeader()) {
+                // Only a leader finds the state full.
+                endpoints.provedLeader(address);
+            }
             attemptFailed(which, address, meaning);
         }
     }
@@ -468,6 +472,11 @@ public abstract class Call<T> extends ChargedCall {
             if (isCertain) {
                 doubts -= hasEffect() ? 1 : 0;
                 failures().remember(address, FailedAttempts.describe(response));
+            }
+            if (hasEffect() && doubts == 0 && !isInFlight()) {
+                // As final as a timely rejection. A retry would wait behind all that has delayed this response.
+                FailedAttempts.rejectionOf(subject, response)
+                        .ifPresent(rejection -> rejected(FailedAttempts.describe(response), rejection));
             }
             return;
         }

@@ -14,12 +14,18 @@ final class CallTimeouts {
     /** The rest between two looks is some ten times as long as a look takes. A call may time out that much later. */
     private static final long REST_NANOS_PER_CALL = 500;
 
+    /** A look that is later than this follows a stall of the client. */
+    private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long MAX_RESPITE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Dispatcher dispatcher;
 
     /** Null if no look is planned. */
     private Runnable cancelLook;
 
     private long plannedNanos;
+    private boolean isRespite;
 
     CallTimeouts(Dispatcher dispatcher) {
         this.dispatcher = dispatcher;
@@ -29,8 +35,9 @@ final class CallTimeouts {
     void watch(long dueNanos) {
         if (cancelLook == null || dueNanos - plannedNanos < 0) {
             reset();
-            cancelLook = dispatcher.loop().schedule(dueNanos - dispatcher.nanoTime(), this::look);
-            plannedNanos = dueNanos;
+            long now = dispatcher.nanoTime();
+            cancelLook = dispatcher.loop().schedule(dueNanos - now, this::look);
+            plannedNanos = now + Math.max(0, dueNanos - now);
         }
     }
 
@@ -45,11 +52,19 @@ final class CallTimeouts {
     private void look() {
         cancelLook = null;
         long now = dispatcher.nanoTime();
+        isRespite = !isRespite && now - plannedNanos > STALL_NANOS;
+        if (isRespite) {
+            // The responses may be waiting unread. The next look counts, however late it is.
+            watch(now + Math.min(now - plannedNanos, MAX_RESPITE_NANOS));
+            return;
+        }
         List<Call<?>> calls = dispatcher.pending().copy();
         long earliest = NEVER;
         for (Call<?> call : calls) {
-            long rest = call.nanosUntilTimeout(now);
-            earliest = Math.min(earliest, rest > 0 ? rest : call.timeOut());
+            // Also one that is not due. Otherwise each call of a long queue that moves would need a look of its own.
+            if (!call.mayTakeLong() && !call.hasEnded()) {
+                earliest = Math.min(earliest, call.timeOut());
+            }
         }
         if (earliest != NEVER) {
             watch(now + Math.max(earliest, Math.max(MIN_REST_NANOS, calls.size() * REST_NANOS_PER_CALL)));

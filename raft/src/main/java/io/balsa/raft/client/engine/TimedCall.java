@@ -23,9 +23,6 @@ abstract class TimedCall {
     /** The timeouts that this call has outlasted. */
     private long extensionNanos;
 
-    /** When {@link CallTimeouts} has to look at this call. */
-    private long dueNanos;
-
     /** Cancels the alarm of a call that may take long; null without one. {@link CallTimeouts} looks at the other calls. */
     private Runnable cancelAlarm;
 
@@ -80,8 +77,7 @@ abstract class TimedCall {
             setAlarm(restNanos(dispatcher.nanoTime()));
         } else {
             // No later attempt can time out before this one.
-            dueNanos = startNanos + Math.min(timeoutNanos, attemptTimeoutNanos());
-            dispatcher.timeouts().watch(dueNanos);
+            dispatcher.timeouts().watch(startNanos + Math.min(timeoutNanos, attemptTimeoutNanos()));
         }
     }
 
@@ -168,11 +164,6 @@ abstract class TimedCall {
         });
     }
 
-    /** How long until {@link #timeOut} has something to do; {@link #UNLIMITED} if this call has an alarm of its own. */
-    final long nanosUntilTimeout(long nowNanos) {
-        return mayTakeLong() || hasEnded() ? UNLIMITED : dueNanos - nowNanos;
-    }
-
     /**
      * Ends the call or its current attempt, if the time for it is over.
      *
@@ -191,7 +182,6 @@ abstract class TimedCall {
         // A new attempt needs no earlier look: it times out after this one.
         long untilNext =
                 Math.min(Math.min(restNanos(now), attemptTimeoutNanos()), attemptRest > 0 ? attemptRest : UNLIMITED);
-        dueNanos = now + untilNext;
         if (attemptRest <= 0) {
             onAttemptTimeout();
         }

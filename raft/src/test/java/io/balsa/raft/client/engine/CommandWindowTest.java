@@ -401,6 +401,24 @@ class CommandWindowTest {
     }
 
     @Test
+    void aLateRejectionEndsACommandUnlessItsRetryIsInFlight() {
+        window = new CommandWindow(
+                Dispatcher.of(client),
+                CommandWindow.Limits.of(1_024),
+                CommandWindow.Guarantee.IN_ORDER,
+                Duration.ofMinutes(10),
+                () -> false);
+        add(Kind.SMALL, 1);
+        add(Kind.SMALL, 2);
+        time.advance(61_000);
+        assertThat(attempts()).containsExactly("1 after 0", "2 after 1", "1 after 0");
+
+        List.copyOf(server.unanswered).subList(0, 2).forEach(late -> late.complete(new ClientResponse.NoRoom("full")));
+
+        assertThat(ended).containsExactly("StateFullException 2");
+    }
+
+    @Test
     void commandsInFlightDoNotTimeOutWhileEarlierOnesGetResponses() {
         add(3);
         for (Call call : List.copyOf(started)) {

@@ -237,7 +237,10 @@ class BulkWritesTest {
         List<Write> writes = send(writer, COUNT, BYTES);
         assertThat(cluster.awaitReplicated() - before).isLessThanOrEqualTo(COUNT / 4);
 
-        changeLeader(closes);
+        if (closes) {
+            cluster.nodes.stop(cluster.leader.id().name());
+        }
+        cluster.electSuccessor();
 
         assertAppliedOnce(writes, true);
     }
@@ -259,7 +262,11 @@ class BulkWritesTest {
         long last = cluster.awaitReplicated();
         assertThat(last - before).isLessThanOrEqualTo(COUNT / 4);
 
-        changeLeader(closes);
+        if (closes) {
+            // Its port stays open. A retry that met a closing connection would have an unknown outcome too.
+            cluster.leader.raft().close();
+        }
+        cluster.electSuccessor();
 
         KeyValues stored = keysAt(cluster.successor);
         assertThat(writes).allSatisfy(write -> {
@@ -269,10 +276,6 @@ class BulkWritesTest {
                 assertThat(value).isEmpty();
             } else if (failure == null) {
                 assertThat(value.orElseThrow().version()).isOne();
-            } else if (closes && failure.getMessage().contains("is not the leader")) {
-                // It was rejected as not applied, and a follower sent its retry to the port that was just closing.
-                assertThat(failure).hasMessageContaining("the connection was lost");
-                assertThat(value).isEmpty();
             } else {
                 assertThat(value.map(KeyValue::revision).orElse(Long.MAX_VALUE))
                         .as("%s was in the log: %s", write.key, failure)
@@ -393,13 +396,6 @@ class BulkWritesTest {
         assertThat(writes).allSatisfy(write -> assertThat(stored.get(write.key).orElseThrow())
                 .extracting(KeyValue::revision, KeyValue::version)
                 .containsExactly(write.revision.join(), 1L));
-    }
-
-    private void changeLeader(boolean closes) {
-        if (closes) {
-            cluster.nodes.stop(cluster.leader.id().name());
-        }
-        cluster.electSuccessor();
     }
 
     private void start(UnaryOperator<CoordinationNode.Builder> more) {

@@ -18,6 +18,7 @@ import io.balsa.lock.LockOptions;
 import io.balsa.lock.LockTimes;
 import io.balsa.lock.consul.ConsulLock;
 import io.balsa.lock.redis.RedisLock;
+import io.balsa.lock.redis.RedisLockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;
 import io.balsa.lock.zookeeper.ZooKeeperLockOptions;
 import io.balsa.statemachine.node.CuttableLine;
@@ -25,6 +26,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.AtThreadLimit;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.testrules.ThreadLimit;
+import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,9 +51,12 @@ class AdaptersAtThreadLimitTest {
 
     @AtThreadLimit
     void redisRenewsDuringTheShortage(ThreadLimit limit) throws Exception {
+        // The first connection of a JVM loads many classes.
+        RedisLockOptions patient = RedisLockOptions.defaults().withRequestTimeout(TestTimeouts.DEFAULT);
         try (RedisProcess server = new RedisProcess(limit.directory()).start();
-                DistributedLock locks = RedisLock.connect("redis://127.0.0.1:" + server.port())) {
-            await().ignoreExceptions().until(() -> locks.withLock(List.of("connects"), TIMES, held -> true));
+                DistributedLock locks = RedisLock.connect(
+                        RedisURI.create("127.0.0.1", server.port()), patient, LockOptions.defaults())) {
+            locks.acquire("connects", TTL).close();
             limit.reach("balsa-lock-redis");
             assertThatThrownBy(() -> locks.withLock(
                             List.of("job"),

@@ -1,5 +1,7 @@
 package io.balsa.raft.network.connection;
 
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
@@ -8,9 +10,9 @@ import java.util.function.LongSupplier;
 
 /**
  * The flooding connections of an event loop that wait for their next turn. Even the smallest reads of enough floods
- * take longer than an election timeout, and the loop also serves heartbeats, handshakes and keep-alives. So once
- * floods have taken {@link ReadQuota#ROUND_NANOS} of one round, they pause after each turn, and only a few resume per
- * round. Each of them waits as long as before, and everyone else far less. Used on the event loop.
+ * take seconds, and the loop also serves handshakes, keep-alives and perhaps heartbeats. So once floods have taken
+ * {@link ReadQuota#ROUND_NANOS} of one round, they pause after each turn, and only a few resume per round. Each of
+ * them waits as long as before, and everyone else far less. Used on the event loop.
  */
 final class FloodQueue {
     /** The time per round for the floods that resume. */
@@ -21,6 +23,8 @@ final class FloodQueue {
      * connection is served at once. With a TTL of 3 s, a client suspects a connection after 250 ms.
      */
     static final long SIGN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final FastThreadLocal<FloodQueue> OF_THREAD = new FastThreadLocal<>();
 
     /** A paused connection, and the length of its last turn. */
     record Flood(long turnNanos, Runnable resume, Runnable showLife) {}
@@ -37,6 +41,17 @@ final class FloodQueue {
         this.clock = clock;
         this.nextRound = nextRound;
         this.lastSignNanos = clock.getAsLong();
+    }
+
+    /** The queue of the calling loop, for the connections of all its ports. */
+    // Nothing waits for a round.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    static FloodQueue of(EventLoop loop) {
+        if (!OF_THREAD.isSet()) {
+            // Unlike a plain task, a scheduled one runs only after the next poll.
+            OF_THREAD.set(new FloodQueue(System::nanoTime, task -> loop.schedule(task, 0, TimeUnit.NANOSECONDS)));
+        }
+        return OF_THREAD.get();
     }
 
     boolean isEmpty() {

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -19,9 +18,6 @@ import io.netty.util.AttributeKey;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -43,7 +39,6 @@ public final class Listener {
     private final NetworkThreads threads;
     private final ChannelGroup connections;
     private final int maxConnections;
-    private final Map<EventLoop, FloodQueue> floods = new ConcurrentHashMap<>();
     private volatile Channel server;
     // Guarded by this.
     private int counted;
@@ -86,7 +81,7 @@ public final class Listener {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        channel.config().setRecvByteBufAllocator(listener.newQuota(channel.eventLoop()));
+                        channel.config().setRecvByteBufAllocator(new ReadQuota(System::nanoTime, FloodQueue::of));
                         listener.add(channel);
                         initializer.accept(channel);
                     }
@@ -121,13 +116,6 @@ public final class Listener {
                 LOG.warn("can't accept a connection on {}: {}", bind, failure.toString());
             }
         });
-    }
-
-    private ReadQuota newQuota(EventLoop loop) {
-        // Unlike a plain task, a scheduled one runs only after the next poll.
-        Executor nextRound = task -> loop.schedule(task, 0, TimeUnit.NANOSECONDS);
-        return new ReadQuota(
-                System::nanoTime, floods.computeIfAbsent(loop, same -> new FloodQueue(System::nanoTime, nextRound)));
     }
 
     private void add(Channel channel) {

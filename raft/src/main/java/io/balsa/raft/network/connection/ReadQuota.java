@@ -5,8 +5,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.EventLoop;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,7 +42,10 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     private static final int MAX_MEAN_BYTES = 8 << 10;
 
     private final LongSupplier clock;
-    private final FloodQueue floods;
+    private final Function<EventLoop, FloodQueue> queues;
+
+    /** That of the loop which serves the connection, where it may have moved in its handshake. */
+    private FloodQueue floods;
 
     /** Called when {@link #isPaused} has changed; null unless the quota is enforced. */
     private Runnable onPauseChange;
@@ -61,9 +66,9 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     private int readBytes;
     private boolean wasReadFull;
 
-    ReadQuota(LongSupplier clock, FloodQueue floods) {
+    ReadQuota(LongSupplier clock, Function<EventLoop, FloodQueue> queues) {
         this.clock = clock;
-        this.floods = floods;
+        this.queues = queues;
         maxMessagesPerRead(MAX_READS);
     }
 
@@ -76,7 +81,8 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     public static ReadQuota enforceOn(Channel channel, Runnable onPauseChange, Runnable showLife) {
         ReadQuota quota = channel.config().getRecvByteBufAllocator() instanceof ReadQuota own
                 ? own
-                : new ReadQuota(System::nanoTime, new FloodQueue(System::nanoTime, task -> {}));
+                : new ReadQuota(System::nanoTime, loop -> new FloodQueue(System::nanoTime, task -> {}));
+        quota.floods = quota.queues.apply(channel.eventLoop());
         quota.onPauseChange = onPauseChange;
         quota.showLife = showLife;
         quota.limitBytes = INITIAL_BYTES;

@@ -26,7 +26,7 @@ class ReadQuotaTest {
     private long nowNanos;
     private final Deque<Runnable> nextRound = new ArrayDeque<>();
     private final FloodQueue floods = new FloodQueue(() -> nowNanos, nextRound::add);
-    private final ReadQuota quota = new ReadQuota(() -> nowNanos, floods);
+    private final ReadQuota quota = new ReadQuota(() -> nowNanos, loop -> floods);
     private final List<Boolean> pauses = new ArrayList<>();
     private final RecvByteBufAllocator.Handle handle = quota.newHandle();
     private final EmbeddedChannel channel = new EmbeddedChannel();

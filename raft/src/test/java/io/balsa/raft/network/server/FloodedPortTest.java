@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.RawConnection;
+import io.balsa.raft.network.peer.NettyGroupTransports;
+import io.balsa.raft.network.peer.RecordingReceiver;
 import io.balsa.raft.network.wire.ClientCodec;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.proto.ClientResponseFrame;
+import io.balsa.raft.proto.Hello;
+import io.balsa.raft.proto.HelloReply;
+import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,17 +24,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients flood a port whose CPU is slow. A busier machine only lets fewer of their requests pass a quiet one. */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class FloodedPortTest {
+    private static final HostAndPort ANY_PORT = new HostAndPort("127.0.0.1", 0);
+    private static final String GROUP = "sessions";
     private static final int FLOODS = 40;
     private static final int REQUESTS = 200;
     private static final int BYTES = 100;
@@ -42,6 +52,7 @@ class FloodedPortTest {
     @AutoClose
     private final OpenParts parts = new OpenParts("the test");
 
+    private final NodeIdentity self = NodeIdentity.ofThisRun("test", NodeId.of("n1"), NodeIdentity.randomId(), "");
     private final CompletableFuture<List<Integer>> passedPerProbe = new CompletableFuture<>();
     private final CompletableFuture<RawConnection> quiet = new CompletableFuture<>();
 
@@ -49,17 +60,21 @@ class FloodedPortTest {
     private final Set<Byte> heard = new HashSet<>();
     private final List<Integer> passed = new ArrayList<>();
 
-    @Test
-    void aQuietClientWaitsForAFewTurnsAndEachFloodHearsFromTheServer() throws IOException {
-        NodeIdentity self = NodeIdentity.ofThisRun("test", NodeId.of("n1"), NodeIdentity.randomId(), "n1:7000");
-        NettyServiceServer server = parts.keep(
-                "server",
-                new NettyServiceServer(self, new HostAndPort("127.0.0.1", 0), this::serve, ServiceLimits.DEFAULT));
+    /** A forwarded connection moves from the port for members to the thread of the port for clients. */
+    @ParameterizedTest(name = "every second flood is forwarded: {0}")
+    @ValueSource(booleans = {false, true})
+    void aQuietClientWaitsForAFewTurnsAndTheFloodsHearFromTheServer(boolean forwards) throws IOException {
+        NettyServiceServer server =
+                parts.keep("server", new NettyServiceServer(self, ANY_PORT, this::serve, ServiceLimits.DEFAULT));
+        int memberPort = openMemberPort(server);
         List<RawConnection> floods = new ArrayList<>();
         for (int i = 0; i < FLOODS; i++) {
-            floods.add(connect(server));
+            floods.add(
+                    forwards && i % 2 == 0
+                            ? connect(memberPort, hello().setGroup(GROUP).setForwardedFor("192.0.2." + i))
+                            : connect(server.port(), hello()));
         }
-        RawConnection other = connect(server);
+        RawConnection other = connect(server.port(), hello());
 
         for (byte i = 0; i < FLOODS; i++) {
             for (int id = 1; id <= REQUESTS; id++) {
@@ -108,9 +123,25 @@ class FloodedPortTest {
         }
     }
 
-    private RawConnection connect(NettyServiceServer server) throws IOException {
-        RawConnection connection = parts.keep("client", new RawConnection(server.port()));
-        connection.greet(RawConnection.clientHello("test"));
+    private int openMemberPort(NettyServiceServer clientPort) {
+        GroupClients members = new GroupClients(self, ServiceLimits.DEFAULT);
+        members.begin(GROUP, this::serve);
+        clientPort.serveForwardedOf(members);
+        NettyGroupTransports port = parts.keep(
+                "members",
+                new NettyGroupTransports(self, ANY_PORT, Map.of(), TransportLimits.DEFAULT, KnownPeers.inMemory()));
+        port.serve(members);
+        port.of("any").start(new RecordingReceiver());
+        return port.port();
+    }
+
+    private static Hello.Builder hello() {
+        return RawConnection.clientHello("test");
+    }
+
+    private RawConnection connect(int port, Hello.Builder hello) throws IOException {
+        RawConnection connection = parts.keep("client", new RawConnection(port));
+        assertThat(connection.greet(hello).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
         return connection;
     }
 

@@ -33,9 +33,13 @@ final class CallTimeouts {
 
     /** Looks at a call when its time is over, or earlier. */
     void watch(long dueNanos) {
-        if (cancelLook == null || dueNanos - plannedNanos < 0) {
+        if (cancelLook != null && (isRespite || dueNanos - plannedNanos >= 0)) {
+            return;
+        }
+        long now = dispatcher.nanoTime();
+        // A look that is due already stays, and with it the knowledge of how late it is.
+        if (cancelLook == null || plannedNanos - now > 0) {
             reset();
-            long now = dispatcher.nanoTime();
             cancelLook = dispatcher.loop().schedule(dueNanos - now, this::look);
             plannedNanos = now + Math.max(0, dueNanos - now);
         }
@@ -43,6 +47,7 @@ final class CallTimeouts {
 
     /** Cancels the planned look. */
     void reset() {
+        isRespite = false;
         if (cancelLook != null) {
             cancelLook.run();
             cancelLook = null;
@@ -52,12 +57,13 @@ final class CallTimeouts {
     private void look() {
         cancelLook = null;
         long now = dispatcher.nanoTime();
-        isRespite = !isRespite && now - plannedNanos > STALL_NANOS;
-        if (isRespite) {
+        if (!isRespite && now - plannedNanos > STALL_NANOS) {
             // The responses may be waiting unread. The next look counts, however late it is.
             watch(now + Math.min(now - plannedNanos, MAX_RESPITE_NANOS));
+            isRespite = true;
             return;
         }
+        isRespite = false;
         List<Call<?>> calls = dispatcher.pending().copy();
         long earliest = NEVER;
         for (Call<?> call : calls) {

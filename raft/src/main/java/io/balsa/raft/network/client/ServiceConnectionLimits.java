@@ -92,7 +92,7 @@ public record ServiceConnectionLimits(
 
     /**
      * The same limits with another timeout for requests. The handshake gets at most half of it, so that a client can ask another server in
-     * time if this one takes connections and does not answer.
+     * time if this one takes connections and does not answer. After such a timeout, it gets twice that.
      */
     public ServiceConnectionLimits withRequestTimeoutMillis(long millis) {
         return new ServiceConnectionLimits(

@@ -14,6 +14,7 @@ class Proposal extends Request {
     private final byte[] command;
     private final boolean isUpkeep;
     private final long timeoutMillis;
+    private final boolean hasLocalTimeout;
     private final long fencingToken;
     /** Null for nearly all commands, which are not traced. */
     private final CommandTrace trace;
@@ -43,6 +44,7 @@ class Proposal extends Request {
         this.command = request.command();
         this.isUpkeep = request.isUpkeep();
         this.timeoutMillis = CommandTimeout.millisOf(request.trace());
+        this.hasLocalTimeout = request.trace() instanceof CommandTimeout timeout && timeout.isLocal();
         this.trace = timeoutMillis == 0
                         && request.trace() != RequestTrace.NONE
                         && request.trace() instanceof CommandTrace followed
@@ -72,6 +74,11 @@ class Proposal extends Request {
     /** The timeout of one of its commands; 0 if it is unknown. */
     long timeoutMillis(int position) {
         return timeoutMillis;
+    }
+
+    /** Whether it has a timeout that no slow link can extend. */
+    boolean hasLocalTimeout() {
+        return hasLocalTimeout;
     }
 
     /** @param position below {@link #count} */

@@ -423,7 +423,7 @@ final class ProposalQueue {
      * queue, so their bytes bound that time. They count twice, since the log speeds up once a shared link is free.
      */
     private long transferBehind(Waiting late) {
-        if (isStateBusy || late.sequence() == UNNUMBERED) {
+        if (isStateBusy || late.sequence() == UNNUMBERED || late.proposal.hasLocalTimeout()) {
             return 0;
         }
         Waiting last = lastUpTo(late.session(), Long.MAX_VALUE);

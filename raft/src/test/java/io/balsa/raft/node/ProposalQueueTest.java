@@ -38,6 +38,7 @@ class ProposalQueueTest {
             new ProposalQueue(new ApplyCost(), window, ProposalQueue::envelopeOf, waits::add);
     private final Map<Long, Long> sequences = new HashMap<>();
     private final List<ClientResponse> responsesOfRuns = new ArrayList<>();
+    private boolean isClientLocal;
     private long nowNanos;
 
     @BeforeEach
@@ -159,6 +160,21 @@ class ProposalQueueTest {
     }
 
     @Test
+    void theTimeoutOfAClientInTheLeadersProcessIsNotExtended() {
+        window.appended(1, 0);
+        window.observe(1, 1, 100 * MILLI);
+        window.add(1 << 20);
+        isClientLocal = true;
+        Proposal first = add(1, LARGE, 5_000);
+        nowNanos += 2_000 * MILLI;
+        add(1, 1_000_000, 5_000);
+
+        queue.expire(4_560 * MILLI);
+
+        assertThat(first.getNow(null)).isEqualTo(ApplyCost.CONGESTED);
+    }
+
+    @Test
     void aDeadlineThatPassesInTheLogDoesNotHoldUpOthersForAnIdleState() {
         add(1, SMALL, 1_000);
         Proposal next = add(2, LARGE, 60_000);
@@ -230,7 +246,9 @@ class ProposalQueueTest {
         return new ClientRequest.Propose(
                 SessionCommand.encode(session, sequence, sequence - 1, sequence - 1, new byte[bytes]),
                 false,
-                CommandTimeout.attach(RequestTrace.NONE, timeoutMillis));
+                isClientLocal
+                        ? CommandTimeout.attachLocally(RequestTrace.NONE, timeoutMillis)
+                        : CommandTimeout.attach(RequestTrace.NONE, timeoutMillis));
     }
 
     private Proposal add(long session, int bytes, long timeoutMillis) {

@@ -78,7 +78,7 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         return new ClientRequest.Propose(
                 entrant.encode(sequence, after, Math.min(window.acknowledged(), sequence - 1)),
                 isUpkeep,
-                CommandTimeout.attach(trace(), announcesTimeout() ? ReadCall.toMillis(remainingNanos) : 0));
+                CommandTimeout.attachLocally(trace(), announcesTimeout() ? ReadCall.toMillis(remainingNanos) : 0));
     }
 
     /**

@@ -115,7 +115,9 @@ final class PendingRequests {
         if (next != Long.MAX_VALUE) {
             setTimer(now + Math.max(next, MIN_PAUSE_NANOS));
         }
-        overdue.forEach(request -> remove(request.id()));
+        for (PendingRequest request : overdue) {
+            var unused = remove(request.id());
+        }
         overdue.forEach(onTimeout);
     }
 }

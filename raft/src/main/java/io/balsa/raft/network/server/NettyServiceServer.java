@@ -11,6 +11,7 @@ import io.balsa.raft.network.connection.ProcessLimits;
 import io.balsa.raft.network.connection.RefusalLog;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.connection.TlsPort;
+import io.balsa.raft.network.connection.TlsWork;
 import io.balsa.raft.network.wire.ProtocolVersions;
 import io.balsa.raft.port.RaftService;
 import io.netty.channel.socket.SocketChannel;
@@ -33,6 +34,11 @@ public final class NettyServiceServer implements AutoCloseable {
     private final ClientGate gate;
     private final LeaderConnections leaders;
     private final Listener listener;
+
+    // Null without TLS. Set before the port opens.
+    private NetworkThreads tlsThread;
+    private TlsWork tlsWork;
+
     private boolean closed;
 
     /**
@@ -109,16 +115,18 @@ public final class NettyServiceServer implements AutoCloseable {
         this.leaders = new LeaderConnections(self, limits, capacity, tls, threads);
         gate.forwardBy(leaders);
         try {
+            if (tls.context().isPresent()) {
+                tlsThread = NetworkThreads.ofNode(self.nodeId().value() + "-tls");
+                tlsWork = new TlsWork(tlsThread.nextLoop());
+            }
             this.listener = Listener.open(
                     threads,
                     bind,
                     ProcessLimits.handshakesByDescriptors(ProcessLimits.descriptors()),
                     this::initialize);
             listener.accept();
-        } catch (RuntimeException e) {
-            if (ownsThreads) {
-                threads.close();
-            }
+        } catch (RuntimeException | Error e) {
+            closeThreads();
             throw e;
         }
     }
@@ -130,7 +138,7 @@ public final class NettyServiceServer implements AutoCloseable {
                 TlsPort.FOR_CLIENTS,
                 limits.idleTimeoutMillis(),
                 new HandshakeAcceptor(gate, refusals, "client", limits.handshakeTimeoutMillis()),
-                ImmediateExecutor.INSTANCE);
+                tlsWork == null ? ImmediateExecutor.INSTANCE : tlsWork.of(channel));
     }
 
     /**
@@ -175,6 +183,13 @@ public final class NettyServiceServer implements AutoCloseable {
             listener.connections().newCloseFuture().awaitUninterruptibly(limits.closeTimeoutMillis() + 1_000);
         }
         listener.close();
+        closeThreads();
+    }
+
+    private void closeThreads() {
+        if (tlsThread != null) {
+            tlsThread.close();
+        }
         if (ownsThreads) {
             threads.close();
         }

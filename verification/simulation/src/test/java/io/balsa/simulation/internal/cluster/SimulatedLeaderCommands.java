@@ -58,6 +58,7 @@ public final class SimulatedLeaderCommands implements Workload {
         UNKNOWN
     }
 
+    /** Only those under the chosen faults. Afterwards the simulator cuts off a minority, perhaps with the leader. */
     final Set<Outcome> lateOutcomes = new HashSet<>();
 
     private final Set<Fault> faults;
@@ -214,13 +215,14 @@ public final class SimulatedLeaderCommands implements Workload {
                 }
             }
             boolean leads = currentToken != 0;
-            if (leads
-                    && faults.isEmpty()
-                    && nanoTime() < cluster.options().chaos().toNanos()
-                    && random.nextInt(200) == 0) {
+            if (leads && faults.isEmpty() && isChaos() && random.nextInt(200) == 0) {
                 cluster.nodes().forEach(node -> node.standStill(HANG_NANOS));
             }
             schedule(random.nextLong((leads ? 60 : 400) * MILLI), this::work);
+        }
+
+        private boolean isChaos() {
+            return nanoTime() < cluster.options().chaos().toNanos();
         }
 
         private void watch(Command command, CompletableFuture<byte[]> call) {
@@ -249,7 +251,7 @@ public final class SimulatedLeaderCommands implements Workload {
                             "outcome",
                             command,
                             "comes after its leadership, but is not rejected at once");
-                } else if (isBound && command.fencingToken() != currentToken) {
+                } else if (isBound && command.fencingToken() != currentToken && isChaos()) {
                     lateOutcomes.add(outcome);
                 }
             });

@@ -72,6 +72,11 @@ public final class SimulatedNetwork {
         cut[from][to] = true;
     }
 
+    /** Whether a connection is cut in either direction. */
+    boolean isCut(int one, int other) {
+        return cut[one][other] || cut[other][one];
+    }
+
     public void mend(int from, int to) {
         cut[from][to] = false;
         cloggedUntilNanos[from][to] = 0;

@@ -58,7 +58,7 @@ public final class SimulatedLeaderCommands implements Workload {
         UNKNOWN
     }
 
-    /** Only those under the chosen faults. Afterwards the simulator cuts off a minority, perhaps with the leader. */
+    /** Without the unknown ones of the minority that the simulator cuts off after the faults. */
     final Set<Outcome> lateOutcomes = new HashSet<>();
 
     private final Set<Fault> faults;
@@ -149,11 +149,14 @@ public final class SimulatedLeaderCommands implements Workload {
         private SplittableRandom random;
         private GroupProposer proposer;
         private long currentToken;
+        private int index;
+        private boolean wasCutOff;
 
         @Override
         public void embed(SimulatedNode server, RaftNode node, BooleanSupplier gone) {
             process = ++processes;
             cluster = server.cluster();
+            index = server.index();
             isGone = gone;
             random = context.random("member " + process);
             RaftClient client = RaftClient.builder()
@@ -214,6 +217,7 @@ public final class SimulatedLeaderCommands implements Workload {
                     watch(command, proposer.proposeAsLeader(worker.fencingToken, command.encode(), TIMEOUT_NANOS));
                 }
             }
+            wasCutOff |= !isChaos() && isCutOff();
             boolean leads = currentToken != 0;
             if (leads && faults.isEmpty() && isChaos() && random.nextInt(200) == 0) {
                 cluster.nodes().forEach(node -> node.standStill(HANG_NANOS));
@@ -223,6 +227,13 @@ public final class SimulatedLeaderCommands implements Workload {
 
         private boolean isChaos() {
             return nanoTime() < cluster.options().chaos().toNanos();
+        }
+
+        private boolean isCutOff() {
+            long unreachable = cluster.nodes().stream()
+                    .filter(other -> cluster.network().isCut(index, other.index()))
+                    .count();
+            return 2 * unreachable > cluster.nodes().size();
         }
 
         private void watch(Command command, CompletableFuture<byte[]> call) {
@@ -251,7 +262,9 @@ public final class SimulatedLeaderCommands implements Workload {
                             "outcome",
                             command,
                             "comes after its leadership, but is not rejected at once");
-                } else if (isBound && command.fencingToken() != currentToken && isChaos()) {
+                } else if (isBound
+                        && command.fencingToken() != currentToken
+                        && !(wasCutOff && outcome == Outcome.UNKNOWN)) {
                     lateOutcomes.add(outcome);
                 }
             });

@@ -36,7 +36,7 @@ public record Report(String section, Figures figures, Map<String, String> facts)
                 + Tables.processes(figures, (row, column) -> withProcesses).markdown(true)
                 + Tables.findings(figures).markdown(true)
                 + Tables.results(figures).markdown(true) + Tables.LEGEND + "\n"
-                + (section.startsWith(NEIGHBORS) ? "\n" + NeighborTables.detailed(figures, true) : "");
+                + (section.startsWith(NEIGHBORS) ? "\n" + NeighborTables.detailed(figures, facts, true) : "");
     }
 
     private String factList() {
@@ -133,8 +133,8 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         String origin = run.substring(0, run.indexOf('`', 1) + 1) + " on " + machine;
         if (name.startsWith(NEIGHBORS) && !page.endsWith("benchmarks.md")) {
             content = page.endsWith("README.md")
-                    ? NeighborTables.plain(figures) + origin
-                    : NeighborTables.detailed(figures, false) + run + " " + machine;
+                    ? NeighborTables.plain(figures, facts) + origin
+                    : NeighborTables.detailed(figures, facts, false) + run + " " + machine;
         } else if (name.equals(SUMMARY) && detailsOf(page).equals(page)) {
             content = SummaryTables.plain(figures) + origin;
         } else if (name.equals(SUMMARY)) {

@@ -190,12 +190,12 @@ class ReportTest {
     }
 
     @Test
-    void theManualGetsAllNeighborsAndReadmeTheLast() throws IOException {
+    void theManualGetsAllNeighborsAndReadmeTheHeaviest() throws IOException {
         Figures beside = new Figures();
-        Figures.Cell alone = beside.cell("put, 125 per second, alone", "balsa");
-        alone.put("p50", 1, 2000, "us");
-        alone.put("p99", 1, 9000, "us");
-        alone.put(NeighborsBenchmark.LOST, 1, 0, "");
+        Figures.Cell light = beside.cell("put, 125 per second, beside one", "balsa");
+        light.put("p50", 1, 2000, "us");
+        light.put("p99", 1, 9000, "us");
+        light.put(NeighborsBenchmark.LOST, 1, 0, "");
         for (String column : List.of("before", "balsa", "etcd")) {
             Figures.Cell cell = beside.cell("put, 125 per second, beside writers", column);
             for (int round = 1; round <= 2; round++) {
@@ -214,10 +214,29 @@ class ReportTest {
         neighbors.publish(manual);
 
         String row = "| beside writers | 60 | 60, **lock lost** in 1 of 2 rounds |";
-        assertThat(readme).content().contains(row).doesNotContain("alone");
-        assertThat(manual).content().contains("| alone | 2 / 9 |   |", row, "| beside writers | 58 | 58 |");
+        assertThat(readme).content().contains(row).doesNotContain("beside one");
+        assertThat(manual).content().contains("| beside one | 2 / 9 |   |", row, "| beside writers | 58 | 58 |");
         assertThat(details).hasContent("# Tables");
         assertThat(neighbors.text(false)).containsPattern("p99 in ms \\| +Balsa \\| +before \\|");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Version 3.4.23. Three members.                | etcd 3.4.23
+                    Version 3.6.0-rc.1. Three members.            | etcd 3.6.0
+                    Version of an unknown version. Three members. | etcd
+                    etcd is not installed.                        | etcd
+                    """)
+    void theNeighborsHeadingsNameAKnownVersion(String fact, String heading) {
+        Figures beside = new Figures();
+        beside.cell("put, 125 per second, without neighbors", "etcd").put("p50", 1, 2000, "us");
+
+        assertThat(NeighborTables.plain(beside, Map.of("etcd", fact)))
+                .contains("in ms | " + heading + " |")
+                .containsOnlyOnce("without neighbors");
     }
 
     @Test

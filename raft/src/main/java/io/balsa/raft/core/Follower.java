@@ -21,6 +21,9 @@ final class Follower {
      */
     private boolean acknowledgementDue;
 
+    /** Until this time, in {@link ServerState#listeningMillis}, the leader's next message may be merely delayed. */
+    private long awaitedUntilMillis;
+
     Follower(ServerState server) {
         this.server = server;
     }
@@ -62,6 +65,18 @@ final class Follower {
                 && request.round() == round
                 && request.prevLogIndex() <= verifiedIndex
                 && request.leaderCommit() > server.log.commitIndex();
+    }
+
+    /** Whether a server is the leader of this term, and slow frames can still explain its silence. */
+    boolean awaitsMessageOf(NodeId peer) {
+        return leaderTerm == server.term() && peer.equals(leader) && server.listeningMillis < awaitedUntilMillis;
+    }
+
+    /** Notes that a server asks for a later term. If it was the leader, it has stepped down. */
+    void campaigns(NodeId candidate) {
+        if (candidate.equals(leader)) {
+            awaitedUntilMillis = 0;
+        }
     }
 
     /** Acknowledges entries that have become durable. */
@@ -112,6 +127,7 @@ final class Follower {
      * log.
      */
     private void follow(NodeId newLeader) {
+        awaitedUntilMillis = server.listeningMillis + RaftCore.MAX_FRAME_DELAY_MILLIS;
         if (leaderTerm == server.term()) {
             return;
         }

@@ -57,6 +57,9 @@ final class Progress {
     private long sentMillis;
     private long lastHeardMillis;
 
+    /** Unlike {@link #lastHeardMillis}, this counts no sign of life. */
+    private long lastResponseMillis;
+
     /** In {@link Mode#SNAPSHOT}, the leader keeps all entries after this index, since the follower needs them next. */
     private long snapshotIndex;
 
@@ -88,6 +91,7 @@ final class Progress {
         this.inflights = inflights;
         this.maxGatheringMillis = maxGatheringMillis;
         lastHeardMillis = listeningMillis;
+        lastResponseMillis = listeningMillis;
         catchUpIndex = nextIndex - 1;
         catchUpStartedMillis = listeningMillis;
     }
@@ -225,6 +229,19 @@ final class Progress {
         }
         echoedRound = Math.max(echoedRound, round);
         lastHeardMillis = listeningMillis;
+        lastResponseMillis = listeningMillis;
+    }
+
+    /** See {@link RaftCore#signOfLife}. */
+    void signOfLife(long listeningMillis) {
+        if (listeningMillis - lastResponseMillis < RaftCore.MAX_FRAME_DELAY_MILLIS) {
+            lastHeardMillis = listeningMillis;
+        }
+    }
+
+    /** Whether the last that the leader has heard of the follower was a sign of life. */
+    boolean isBehindSlowFrames() {
+        return lastHeardMillis > lastResponseMillis;
     }
 
     /** Notes that the follower has acknowledged entries up to an index. */

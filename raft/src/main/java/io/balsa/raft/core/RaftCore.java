@@ -15,6 +15,12 @@ import java.util.SplittableRandom;
  * never use this object again.
  */
 public final class RaftCore {
+    /**
+     * Signs of life count for this long after a server's last message; see {@link #signOfLife}. That lets 1 MiB cross
+     * a link of 35 KB/s. It is also how long a leader whose links only trickle can block a majority with good ones.
+     */
+    public static final long MAX_FRAME_DELAY_MILLIS = 30_000;
+
     /** After a leader fails, the other servers have usually elected the next one within this many election timeouts. */
     private static final int MAX_TIMEOUTS_TO_ELECT = 2;
 
@@ -205,6 +211,19 @@ public final class RaftCore {
     public void leaderWasAlive(long millisAgo) {
         if (!server.isLeader()) {
             clock.leaderLivedUntil(server.nowMillis - Math.max(0, millisAgo));
+        }
+    }
+
+    /**
+     * Tells the core that another server runs, while slow frames delay the messages between the two. A follower then
+     * keeps its leader, and a leader counts the follower for check-quorum. That only postpones elections and lengthens
+     * promises, so it can't break safety. It echoes no round, and so extends no lease and confirms no read.
+     */
+    public void signOfLife(NodeId peer) {
+        if (server.isLeader()) {
+            replication.signOfLife(peer);
+        } else if (!barred && follower.awaitsMessageOf(peer)) {
+            hearLeader(peer);
         }
     }
 
@@ -494,6 +513,7 @@ public final class RaftCore {
     /** "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (figure 2). */
     private void receiveOfLaterTerm(Message message) {
         if (message instanceof Message.PreVote preVote) {
+            follower.campaigns(preVote.from());
             election.answer(preVote); // The term of a pre-vote is only proposed: no server has entered it yet.
         } else if (message instanceof Message.PreVoteResponse response && response.granted()) {
             receivePreVoteGranted(response);

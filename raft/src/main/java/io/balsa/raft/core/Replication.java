@@ -22,7 +22,7 @@ final class Replication {
      */
     private static final long MAX_INFLIGHT_FULL_MESSAGES = 8;
 
-    /** On a slow link, one message with entries may take several election timeouts. After this many, a follower has stalled. */
+    /** A follower that stores nothing for this many election timeouts has stalled, unless slow frames explain it. */
     private static final long MAX_STALLED_TIMEOUTS = 10;
 
     private final ServerState server;
@@ -251,8 +251,13 @@ final class Replication {
     private boolean isGainingAfterSnapshot(Progress progress) {
         return progress.isGainingAfterSnapshot(appendedBytes, server.options.maxUncommittedBytes())
                 && canContinueAfter(progress.matchIndex())
-                && (server.listeningMillis - progress.advancedMillis()) / MAX_STALLED_TIMEOUTS
-                        < server.options.electionTimeoutMillis();
+                && !hasStalled(progress);
+    }
+
+    private boolean hasStalled(Progress progress) {
+        long waitedMillis = server.listeningMillis - progress.advancedMillis();
+        return waitedMillis / MAX_STALLED_TIMEOUTS >= server.options.electionTimeoutMillis()
+                && (isSilent(progress) || !progress.isBehindSlowFrames());
     }
 
     /** Sends a heartbeat to every follower when one is due, and entries that have waited long enough for more. */
@@ -350,6 +355,14 @@ final class Replication {
         progress.measureLag(server.log.commitIndex(), appendedBytes);
         commit();
         answered = true;
+    }
+
+    /** See {@link RaftCore#signOfLife}. */
+    void signOfLife(NodeId peer) {
+        Progress progress = followers.get(peer);
+        if (progress != null) {
+            progress.signOfLife(server.listeningMillis);
+        }
     }
 
     private void heard(Progress progress, long echoedRound) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.hosted;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
@@ -94,6 +95,10 @@ public final class HostHeartbeats implements Task, FallibleTask, MemberMessages.
         long sum;
         long sentSum;
         long confirmedSum;
+
+        /** When its last heartbeat arrived, and when that or a later sign of life did. */
+        long heartbeatNanos;
+
         long heardNanos;
 
         boolean claims(long claim) {
@@ -230,7 +235,17 @@ public final class HostHeartbeats implements Task, FallibleTask, MemberMessages.
             hasChanged = true;
             peer.sum = Arrays.stream(peer.claims).sum();
         }
-        peer.heardNanos = listeningNanos(clock.nanoTime());
+        peer.heartbeatNanos = listeningNanos(clock.nanoTime());
+        peer.heardNanos = peer.heartbeatNanos;
+    }
+
+    @Override
+    public synchronized void signOfLife(NodeId from) {
+        Peer peer = peer(from);
+        long now = listeningNanos(clock.nanoTime());
+        if (TimeUnit.NANOSECONDS.toMillis(now - peer.heartbeatNanos) < RaftCore.MAX_FRAME_DELAY_MILLIS) {
+            peer.heardNanos = now;
+        }
     }
 
     @Override
@@ -319,6 +334,18 @@ public final class HostHeartbeats implements Task, FallibleTask, MemberMessages.
             withdraw();
             isDisturbed = false;
             return true;
+        }
+
+        /** Whether this replica sleeps. From any thread. */
+        public boolean isAsleep() {
+            return isAsleep;
+        }
+
+        /** Whether a member's host has sent no heartbeat for a third of the election timeout. From any thread. */
+        public boolean isOverdue(NodeId member) {
+            synchronized (HostHeartbeats.this) {
+                return listeningNanos(clock.nanoTime()) - peer(hostOf.apply(member)).heartbeatNanos >= timeoutNanos / 3;
+            }
         }
 
         /** Whether there is no connection to the host of a member. */

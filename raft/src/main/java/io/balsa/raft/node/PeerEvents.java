@@ -39,6 +39,11 @@ final class PeerEvents implements Transport.Receiver {
     }
 
     @Override
+    public void onSignOfLife(NodeId peer) {
+        driver.signOfLife(peer);
+    }
+
+    @Override
     public void onDamage(InvariantViolation damage) {
         onFailure.accept(damage);
     }

@@ -75,6 +75,15 @@ final class Quiescence {
         }
     }
 
+    /**
+     * Whether the driver should get a sign of life of a peer's host. That host vouches for a sleeping replica anyway.
+     * And while its own heartbeats arrive in time, those of a leader there would too: that replica has failed, however
+     * busy the link is. From any thread.
+     */
+    boolean needsSignOfLife(NodeId peer, boolean isLeader) {
+        return !replica.isAsleep() && (isLeader || replica.isOverdue(peer));
+    }
+
     /** Notes a message that the core has processed. */
     void stepped(Message message) {
         if (message instanceof Message.AppendEntries && message.term() == core.term()) {

@@ -191,6 +191,13 @@ final class RaftDriver implements Task {
         }
     }
 
+    /** See {@link Transport.Receiver#onSignOfLife}. May be dropped. From any thread. */
+    void signOfLife(NodeId peer) {
+        if (quiescence == null || quiescence.needsSignOfLife(peer, observed.role() == Role.LEADER)) {
+            peers.offer(new PeerEvent.SignOfLife(peer));
+        }
+    }
+
     /** Takes the health report of a peer. May be dropped. From any thread. */
     void report(NodeId peer, byte[] bytes) {
         HealthReport.decode(bytes).ifPresent(report -> peers.offer(new PeerEvent.Reported(peer, report, bytes.length)));
@@ -455,6 +462,8 @@ final class RaftDriver implements Task {
             } else if (event instanceof PeerEvent.Unreachable unreachable) {
                 core.step(new Input.Unreachable(unreachable.peer()));
                 health.unreachable(unreachable.peer());
+            } else if (event instanceof PeerEvent.SignOfLife sign) {
+                core.signOfLife(sign.peer());
             } else if (event instanceof PeerEvent.Reported reported) {
                 health.received(reported.peer(), reported.report());
                 // An idle group may fall asleep right after this report.

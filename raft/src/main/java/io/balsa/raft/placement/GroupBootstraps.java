@@ -321,6 +321,11 @@ public final class GroupBootstraps implements GroupTransports, MemberMessages.Re
         }
 
         @Override
+        public void onSignOfLife(NodeId peer) {
+            node.onSignOfLife(peer);
+        }
+
+        @Override
         public void onDamage(InvariantViolation damage) {
             node.onDamage(damage);
         }

@@ -99,6 +99,11 @@ final class ReplicaTransport extends ForwardingTransport implements Transport.Re
     }
 
     @Override
+    public void onSignOfLife(NodeId peer) {
+        node.onSignOfLife(replicaOn(peer));
+    }
+
+    @Override
     public void onDamage(InvariantViolation damage) {
         node.onDamage(damage);
     }

@@ -113,6 +113,13 @@ public interface Transport extends AutoCloseable {
         /** A report of {@link Transport#sendReport} has arrived. Unlike the other methods, this one may send a report in response. */
         default void onReport(NodeId peer, byte[] report) {}
 
+        /**
+         * Messages to or from a peer wait behind slow frames, and its process has just shown that it runs and receives.
+         * Reported repeatedly while bytes move. It postpones elections for up to 30 seconds after the peer's last
+         * message, and extends no lease. A transport on which no message delays another need not report it.
+         */
+        default void onSignOfLife(NodeId peer) {}
+
         /** A message can't be sent because its content was damaged in this server's memory. The server must halt. */
         default void onDamage(InvariantViolation damage) {}
 

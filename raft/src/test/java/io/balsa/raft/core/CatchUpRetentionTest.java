@@ -64,6 +64,17 @@ class CatchUpRetentionTest {
     }
 
     @Test
+    void itKeepsThemWhileTheyCrossASlowLink() {
+        cluster.isolate(follower.id());
+        for (int halves = 0; halves < 24; halves++) {
+            cluster.run(leader.options().electionTimeoutMillis() / 2);
+            leader.core().signOfLife(follower.id());
+        }
+
+        assertThat(compact()).isEqualTo(3);
+    }
+
+    @Test
     void itLosesThemIfItStoresNothingForTenTimeouts() {
         cluster.run(10 * leader.options().electionTimeoutMillis());
 

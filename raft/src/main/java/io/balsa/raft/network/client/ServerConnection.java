@@ -339,7 +339,7 @@ final class ServerConnection implements LinkConnection {
 
     // ---- receiving -------------------------------------------------------------------------------------------------
 
-    /** Reports bytes before they form a frame, since a large response may take long. */
+    /** Reports bytes before they form a record of TLS or a frame, since a large response may take long. */
     private final class ByteCounter extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -356,7 +356,8 @@ final class ServerConnection implements LinkConnection {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             // From now on the link judges silence.
-            context.pipeline().replace(IdleCheck.class, null, new ByteCounter());
+            context.pipeline().remove(IdleCheck.class);
+            context.pipeline().addFirst(new ByteCounter());
             context.pipeline().get(FrameDecoder.class).joinSmallFrames();
             dialer.cluster.connected(ServerConnection.this);
             events.opened();

@@ -100,6 +100,10 @@ final class GroupTable implements Introductions.Groups {
         find(NettyGroupTransports.ONLY_GROUP).ifPresent(NettyGroupTransport::added);
     }
 
+    void signOfLife(NodeId peer) {
+        started.values().forEach(group -> group.signOfLife(peer));
+    }
+
     void connected(NodeId peer) {
         started.values().forEach(group -> group.welcome(peer));
     }

@@ -4,12 +4,14 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.connection.IdleCheck;
 import io.balsa.raft.network.connection.RefusalLog;
+import io.balsa.raft.network.wire.FrameDecoder;
 import io.balsa.raft.network.wire.Frames;
 import io.balsa.raft.network.wire.MalformedFrameException;
 import io.balsa.raft.network.wire.PeerCodec;
 import io.balsa.raft.proto.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 
@@ -28,10 +30,17 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
 
         /** The peer sent a message that is not of Raft; see {@link NettyMemberMessages}. */
         default void onMemberMessage(PeerFrame.MemberMessage message) {}
+
+        /** The peer's frames arrive slowly; see {@link FrameDelay}. */
+        default void onSlowFrames() {}
     }
 
     private static final PeerFrame KEEP_ALIVE_REPLY = PeerFrame.newBuilder()
             .setKeepAlive(PeerFrame.KeepAlive.getDefaultInstance())
+            .build();
+
+    private static final PeerFrame SLOW_FRAMES_REPLY = PeerFrame.newBuilder()
+            .setKeepAlive(PeerFrame.KeepAlive.newBuilder().setSlowFrames(true))
             .build();
 
     private final NodeId self;
@@ -39,6 +48,15 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
     private final Receiver receiver;
     private final RefusalLog refusals;
     private volatile long lastReadNanos = System.nanoTime();
+
+    // Used on the event loop only.
+    private final FrameDelay delay = new FrameDelay();
+    private FrameDecoder frames;
+
+    /** Whether the current read has brought bytes, and whether it has completed a frame. */
+    private boolean hasBytes;
+
+    private boolean hasFrame;
 
     InboundPeer(NodeId self, NodeId peer, Receiver receiver, RefusalLog refusals) {
         this.self = self;
@@ -53,11 +71,24 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
     }
 
     @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        frames = context.pipeline().get(FrameDecoder.class);
+        // In front of TLS, which passes on nothing until a record of up to 16 KiB is complete.
+        context.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext first, Object bytes) {
+                hasBytes = true;
+                first.fireChannelRead(bytes);
+            }
+        });
+    }
+
+    @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws MalformedFrameException {
         if (!context.channel().isActive()) {
             return;
         }
-        lastReadNanos = System.nanoTime();
+        hasFrame = true;
         PeerCodec.Received received = PeerCodec.decode(bytes);
         if (received.message() != null) {
             deliver(received.group(), received.message());
@@ -65,9 +96,29 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
             receiver.onMemberMessage(received.memberMessage());
         } else {
             receiver.onKeepAlive(received.keepAlive());
-            if (context.channel().isWritable()) {
-                context.writeAndFlush(Frames.encode(context.alloc(), KEEP_ALIVE_REPLY));
-            }
+            reply(context, received.keepAlive().getSlowFrames() ? SLOW_FRAMES_REPLY : KEEP_ALIVE_REPLY);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        long now = System.nanoTime();
+        if (hasFrame) {
+            lastReadNanos = now;
+        }
+        if (hasBytes && delay.read(!hasFrame || frames.isInsideFrame(), now)) {
+            // The peer's keep-alive waits behind its frames, and without a response it would close this connection.
+            reply(context, SLOW_FRAMES_REPLY);
+            receiver.onSlowFrames();
+        }
+        hasBytes = false;
+        hasFrame = false;
+        context.fireChannelReadComplete();
+    }
+
+    private static void reply(ChannelHandlerContext context, PeerFrame keepAlive) {
+        if (context.channel().isWritable()) {
+            context.writeAndFlush(Frames.encode(context.alloc(), keepAlive));
         }
     }
 

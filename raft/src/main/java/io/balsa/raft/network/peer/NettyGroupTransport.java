@@ -154,6 +154,12 @@ final class NettyGroupTransport implements Transport, Identification {
         }
     }
 
+    void signOfLife(NodeId peer) {
+        if (!closed) {
+            receiver.onSignOfLife(peer);
+        }
+    }
+
     void refused(NodeId peer, Refusal refusal) {
         if (!closed) {
             receiver.onRefused(peer, refusal);

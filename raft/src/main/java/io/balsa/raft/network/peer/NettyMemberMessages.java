@@ -109,6 +109,11 @@ final class NettyMemberMessages implements MemberMessages {
         }
     }
 
+    /** See {@link Receiver#signOfLife}. */
+    void signOfLife(NodeId member) {
+        receivers.values().forEach(receiver -> receiver.signOfLife(member));
+    }
+
     /** A member sent a message. */
     void arrived(NodeId from, PeerFrame.MemberMessage message) {
         Receiver receiver = receivers.get(message.getTopic());

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The last handler of a connection that this server opened to a peer. It sends keep-alives and notices when the connection breaks. The
- * peer sends nothing on it but answers to these keep-alives.
+ * peer sends nothing on it but keep-alives in response. So these never wait behind the peer's own frames, which travel
+ * on the other connection.
  */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -29,6 +30,9 @@ final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
     private final PeerConnection connection;
     private final long connectedNanos = System.nanoTime();
     private ScheduledFuture<?> keepAlive;
+
+    /** Whether slow frames of the peer have arrived since its last sign of life. */
+    private boolean awaitsSignOfLife;
 
     OutboundPeer(PeerConnections all, PeerConnection connection) {
         this.all = all;
@@ -52,13 +56,29 @@ final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
      * server would close a connection that works.
      */
     private void sendKeepAlive(ChannelHandlerContext context) {
-        context.writeAndFlush(Frames.encode(context.alloc(), all.keepAlive()));
+        context.writeAndFlush(Frames.encode(context.alloc(), all.keepAlive(false)));
+    }
+
+    /**
+     * Asks for a sign of life, since the peer's frames arrive slowly. Their bytes are none: its kernel keeps sending
+     * them after its process has died or frozen. Called on the event loop.
+     */
+    void probe(Channel channel) {
+        awaitsSignOfLife = true;
+        // Otherwise this server's frames are slow too, and the peer responds without being asked.
+        if (channel.isWritable()) {
+            channel.writeAndFlush(Frames.encode(channel.alloc(), all.keepAlive(true)));
+        }
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws MalformedFrameException {
         PeerFrame frame = Frames.decode(PeerFrame.parser(), bytes);
         FrameChecks.require(frame.hasKeepAlive(), "a message on a connection that this server opened");
+        if (awaitsSignOfLife && frame.getKeepAlive().getSlowFrames()) {
+            awaitsSignOfLife = false;
+            all.signOfLife(connection.peer());
+        }
     }
 
     @Override

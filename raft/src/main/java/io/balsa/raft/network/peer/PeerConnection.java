@@ -100,6 +100,16 @@ final class PeerConnection {
         });
     }
 
+    /** See {@link OutboundPeer#probe}. Does nothing without a connection. */
+    void probe() {
+        execute(() -> {
+            OutboundPeer handler = current == null ? null : current.pipeline().get(OutboundPeer.class);
+            if (handler != null) {
+                handler.probe(current);
+            }
+        });
+    }
+
     /** Whether the peer accepted the connection. */
     boolean isConnected() {
         return connectedTo != null;

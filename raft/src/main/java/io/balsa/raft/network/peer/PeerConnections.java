@@ -259,6 +259,14 @@ final class PeerConnections {
                 saver.formatsChanged();
             }
             introductions.hear(peer, news);
+            if (news.getSlowFrames()) {
+                signOfLife(peer);
+            }
+        }
+
+        @Override
+        public void onSlowFrames() {
+            connectionTo(peer).ifPresent(PeerConnection::probe);
         }
 
         @Override
@@ -430,10 +438,17 @@ final class PeerConnections {
     }
 
     /** The frame that is sent several times in each idle timeout. */
-    PeerFrame keepAlive() {
+    PeerFrame keepAlive(boolean hasSlowFrames) {
         return PeerFrame.newBuilder()
-                .setKeepAlive(facts.addTo(introductions.news()))
+                .setKeepAlive(facts.addTo(introductions.news()).setSlowFrames(hasSlowFrames))
                 .build();
+    }
+
+    /** See {@link io.balsa.raft.port.Transport.Receiver#onSignOfLife}. */
+    void signOfLife(NodeId peer) {
+        gate.signOfLife(peer);
+        memberMessages.signOfLife(peer);
+        groups.signOfLife(peer);
     }
 
     /** Whether the server that answered is the wanted one. */

@@ -47,6 +47,10 @@ final class PeerGate {
     private final long aliveNanos;
     private final LongSupplier nanoTime;
     private final Map<NodeId, Connected> connected = new HashMap<>();
+
+    /** When each connected peer last gave a sign of life, if it has given one. */
+    private final Map<Channel, Long> signNanos = new HashMap<>();
+
     private Set<NodeId> removed = Set.of();
 
     /**
@@ -214,12 +218,23 @@ final class PeerGate {
         }
     }
 
+    /** Notes that a peer's process runs, although its last frame may have arrived long ago. */
+    synchronized void signOfLife(NodeId peer) {
+        Connected present = connected.get(peer);
+        if (present != null) {
+            signNanos.put(present.channel(), nanoTime.getAsLong());
+        }
+    }
+
     private boolean isAlive(Connected present) {
+        long now = nanoTime.getAsLong();
+        long readNanos = present.session().lastReadNanos();
         return present.channel().isActive()
-                && nanoTime.getAsLong() - present.session().lastReadNanos() <= aliveNanos;
+                && Math.min(now - readNanos, now - signNanos.getOrDefault(present.channel(), readNanos)) <= aliveNanos;
     }
 
     private synchronized void leave(NodeId peer, Channel channel) {
+        signNanos.remove(channel);
         Connected present = connected.get(peer);
         if (present != null && present.channel() == channel) {
             connected.remove(peer);

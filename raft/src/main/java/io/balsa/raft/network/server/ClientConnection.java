@@ -90,6 +90,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private ReadQuota quota;
     /** The frames that the current turn of this connection has brought. */
     private int framesOfTurn;
+    /** Whether the last turn has completed no frame, and whether several in a row have not since the last check. */
+    private boolean lacksFrame;
+
+    private boolean isFrameArriving;
     /** The request that is arriving; null if there is none. */
     private IncomingFrame incoming;
     /** The commands of the current read that the service does not have yet; null if there are none. */
@@ -294,6 +298,12 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     public void channelReadComplete(ChannelHandlerContext sameContext) {
         submitGathered();
         quota.endTurn(framesOfTurn);
+        // Unlike the growth of the incoming frame, this also shows the bytes within a record of TLS.
+        isFrameArriving = lacksFrame && framesOfTurn == 0;
+        lacksFrame = framesOfTurn == 0;
+        if (isFrameArriving) {
+            scheduleCheck();
+        }
         framesOfTurn = 0;
         context.fireChannelReadComplete();
     }
@@ -520,6 +530,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private void check() {
         isCheckScheduled = false;
         boolean isReceiving = incoming != null && incoming.check();
+        if (isFrameArriving) {
+            isFrameArriving = false;
+            // The sender's pings wait behind the frame, so it would take the connection for dead, and replace it.
+            reportProgress(NO_REQUEST);
+        }
         boolean isWaiting = waiting != null && waiting.check();
         if (!isWaiting) {
             // Its queues never shrink.

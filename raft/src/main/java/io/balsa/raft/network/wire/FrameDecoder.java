@@ -81,6 +81,11 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         joinsSmallFrames = true;
     }
 
+    /** Whether only a part of the last frame has arrived. Called on the event loop. */
+    public boolean isInsideFrame() {
+        return lengthBytes > 0;
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         ownContext = context;

@@ -30,5 +30,12 @@ public sealed interface PeerEvent {
         }
     }
 
+    record SignOfLife(NodeId peer) implements PeerEvent {
+        @Override
+        public long bytes() {
+            return OVERHEAD_BYTES;
+        }
+    }
+
     record Reported(NodeId peer, HealthReport report, long bytes) implements PeerEvent {}
 }

@@ -3,6 +3,7 @@ package io.balsa.raft.network.client;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.DaemonThreads;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -13,10 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /** A TCP proxy on the loopback interface that drops connections silently, like a NAT, or limits their common rate in each direction. */
-final class FaultyProxy implements AutoCloseable {
+public final class FaultyProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 8 << 10;
 
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener;
     private volatile int serverPort;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<Socket> dropped = new CopyOnWriteArrayList<>();
@@ -25,11 +26,16 @@ final class FaultyProxy implements AutoCloseable {
     private volatile long bytesPerSecond = Long.MAX_VALUE;
 
     FaultyProxy(int serverPort) throws IOException {
+        this(new HostAndPort(InetAddress.getLoopbackAddress().getHostAddress(), 0), serverPort);
+    }
+
+    public FaultyProxy(HostAndPort own, int serverPort) throws IOException {
+        this.listener = new ServerSocket(own.port(), 50, InetAddress.getByName(own.host()));
         this.serverPort = serverPort;
         DaemonThreads.create("proxy", this::accept).start();
     }
 
-    HostAndPort address() {
+    public HostAndPort address() {
         return new HostAndPort(listener.getInetAddress().getHostAddress(), listener.getLocalPort());
     }
 
@@ -43,11 +49,11 @@ final class FaultyProxy implements AutoCloseable {
         serverPort = otherPort;
     }
 
-    void limitTo(long rate) {
+    public void limitTo(long rate) {
         bytesPerSecond = rate;
     }
 
-    long uploadedBytes() {
+    public long uploadedBytes() {
         return up.bytes.get();
     }
 
@@ -56,14 +62,21 @@ final class FaultyProxy implements AutoCloseable {
             while (true) {
                 Socket client = listener.accept();
                 sockets.add(client);
-                Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
-                sockets.add(server);
-                DaemonThreads.create("proxy-up", () -> up.carry(client, server)).start();
-                DaemonThreads.create("proxy-down", () -> down.carry(server, client))
-                        .start();
+                connect(client);
             }
         } catch (IOException closed) {
             // The test has ended.
+        }
+    }
+
+    private void connect(Socket client) throws IOException {
+        try {
+            Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+            sockets.add(server);
+            DaemonThreads.create("proxy-up", () -> up.carry(client, server)).start();
+            DaemonThreads.create("proxy-down", () -> down.carry(server, client)).start();
+        } catch (ConnectException notListening) {
+            client.close();
         }
     }
 
@@ -75,9 +88,7 @@ final class FaultyProxy implements AutoCloseable {
             byte[] chunk = new byte[CHUNK_BYTES];
             try {
                 to.setTcpNoDelay(true);
-                for (int count = from.getInputStream().read(chunk);
-                        count > 0;
-                        count = from.getInputStream().read(chunk)) {
+                for (int count = read(from, chunk); count > 0; count = read(from, chunk)) {
                     LockSupport.parkNanos(delayNanos(count));
                     if (!dropped.contains(from)) {
                         bytes.addAndGet(count);
@@ -90,6 +101,11 @@ final class FaultyProxy implements AutoCloseable {
             } catch (IOException closed) {
                 // One end has gone.
             }
+        }
+
+        /** A slow link carries small packets, not rare large ones. */
+        private int read(Socket from, byte[] chunk) throws IOException {
+            return from.getInputStream().read(chunk, 0, (int) Math.min(chunk.length, bytesPerSecond / 20));
         }
 
         private synchronized long delayNanos(int count) {

@@ -13,13 +13,19 @@ import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.wire.FrameDecoder;
 import io.balsa.raft.network.wire.Frames;
 import io.balsa.raft.network.wire.ProtocolVersions;
+import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.proto.PeerFrame;
 import io.balsa.raft.storage.metadata.KnownPeers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OutboundPeerTest {
     private static final NodeId SELF = NodeId.of("a");
@@ -38,6 +44,45 @@ class OutboundPeerTest {
             new GroupTable(SELF),
             Tls.NONE,
             new RefusalLog(Log.of(OutboundPeerTest.class)));
+
+    /** An earlier version ignores the probe's field, and the kernel of a dead or frozen process responds to nothing. */
+    @ParameterizedTest
+    @CsvSource({"true, true, 1", "true, false, 0", "false, true, 0"})
+    void onlyAResponseAboutSlowFramesIsASignOfLife(boolean hasProbed, boolean isAboutSlowFrames, int expectedSigns) {
+        NodeId peer = NodeId.of("b");
+        List<NodeId> signs = new ArrayList<>();
+        all.memberMessages().receive("test", new MemberMessages.Receiver() {
+            @Override
+            public void received(NodeId from, byte[] bytes) {}
+
+            @Override
+            public void connected(NodeId to) {}
+
+            @Override
+            public void disconnected(NodeId to) {}
+
+            @Override
+            public void signOfLife(NodeId from) {
+                signs.add(from);
+            }
+        });
+        OutboundPeer handler = new OutboundPeer(all, new PeerConnection(all, peer));
+        EmbeddedChannel channel = new EmbeddedChannel(handler);
+        if (hasProbed) {
+            handler.probe(channel);
+        }
+        assertThat(signs).isEmpty();
+
+        PeerFrame response = PeerFrame.newBuilder()
+                .setKeepAlive(PeerFrame.KeepAlive.newBuilder().setSlowFrames(isAboutSlowFrames))
+                .build();
+        for (int i = 0; i < 2; i++) {
+            channel.writeInbound(Frames.encode(channel.alloc(), response).skipBytes(FrameDecoder.LENGTH_BYTES));
+        }
+
+        assertThat(signs).isEqualTo(Collections.nCopies(expectedSigns, peer));
+        channel.finishAndReleaseAll();
+    }
 
     /** Otherwise a connection that is in full use for longer than the idle timeout would be closed as silent. */
     @Test

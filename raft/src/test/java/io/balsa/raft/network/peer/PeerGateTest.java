@@ -136,6 +136,18 @@ class PeerGateTest {
 
     @Test
     @Tag("case-91")
+    void aProcessKeepsItsPlaceWhileItGivesSignsOfLife() {
+        welcome(FIRST_BOOT);
+        nanos.addAndGet(ALIVE_NANOS);
+        gate.signOfLife(B);
+        nanos.addAndGet(ALIVE_NANOS);
+        assertThat(decide(STORE, SECOND_BOOT, channel())).isEqualTo(Verdict.DUPLICATE_NODE);
+        nanos.incrementAndGet();
+        welcome(SECOND_BOOT);
+    }
+
+    @Test
+    @Tag("case-91")
     void aRestartedProcessIsAcceptedWhenItsOldConnectionIsClosed() {
         EmbeddedChannel first = welcome(FIRST_BOOT);
         first.close().syncUninterruptibly();

@@ -97,7 +97,9 @@ public enum Fault {
     /** In a cluster of its own, a session writes and reads more than its link carries within its TTL. */
     SLOW_LINK,
     /** In a cluster of its own, all servers lose their data and bootstrap again, several times, while clients stay connected. */
-    LOST_DATA;
+    LOST_DATA,
+    /** In a cluster of its own, a message between servers takes several election timeouts, also during other faults. */
+    TRICKLE;
 
     /** The name on the command line, such as {@code one-way-cut}. */
     public String spelling() {

@@ -16,6 +16,7 @@ import io.balsa.simulation.internal.scenarios.GatedCluster;
 import io.balsa.simulation.internal.scenarios.Generations;
 import io.balsa.simulation.internal.scenarios.LostData;
 import io.balsa.simulation.internal.scenarios.StrandedChange;
+import io.balsa.simulation.internal.scenarios.TricklingCluster;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.Trace;
 import io.balsa.simulation.internal.world.World;
@@ -149,6 +150,7 @@ public final class Simulator {
             playIfDrawn(Fault.LOST_DATA, () -> new LostData(world, options.progressBound()).play());
             playIfDrawn(Fault.BLACK_HOLE, () -> new FaultyPaths(world, options.progressBound()).dropConnections());
             playIfDrawn(Fault.SLOW_LINK, () -> new FaultyPaths(world, options.progressBound()).transferSlowly());
+            playIfDrawn(Fault.TRICKLE, () -> new TricklingCluster(world, options.progressBound()).play());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.simulation;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
@@ -18,6 +19,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Transport;
+import io.balsa.simulation.internal.cluster.TricklingLinks;
 import io.balsa.simulation.internal.machines.SimulatedClock;
 import io.balsa.simulation.internal.machines.VirtualDuty;
 import io.balsa.simulation.internal.world.InvariantBroken;
@@ -45,6 +47,9 @@ public final class SimulatedIdleGroups {
     private static final List<String> GROUPS = List.of("a", "b", "c");
     /** The others have none. */
     private static final String GROUP_WITH_DEADLINE = "c";
+
+    /** The size of a frame, apart from its entries or data. */
+    private static final int FRAME_BYTES = 50;
 
     private static final int ROUNDS = 5;
     private static final long MILLI = 1_000_000;
@@ -81,6 +86,10 @@ public final class SimulatedIdleGroups {
     private int lossPercent;
     private long raftMessageNanos;
     private long failoverNanos;
+    private final TricklingLinks links;
+
+    /** Per group, when it last sent a message. */
+    private final Map<String, Long> sentNanos = new HashMap<>();
 
     private SimulatedIdleGroups(long seed, boolean sleep, List<String> names) {
         this.names = names;
@@ -90,6 +99,57 @@ public final class SimulatedIdleGroups {
         IntStream.rangeClosed(1, seed % 3 == 0 ? 5 : 3)
                 .mapToObj(number -> new Host(NodeId.of("n" + number), sleep && !(isMixed && number == 1)))
                 .forEach(host -> hosts.put(host.id, host));
+        List<Host> numbered = List.copyOf(hosts.values());
+        links = new TricklingLinks(world, new TricklingLinks.Servers() {
+            @Override
+            public void carry(int from, int to, Runnable arrival) {
+                world.after(5 * MILLI, arrival);
+            }
+
+            @Override
+            public void onProcess(int server, Runnable action) {
+                if (numbered.get(server).process != null) {
+                    action.run();
+                }
+            }
+
+            @Override
+            public void signOfLife(int server, int peer) {
+                numbered.get(server).process.signOfLife(numbered.get(peer).id);
+            }
+        });
+    }
+
+    /** Three hosts of sleeping groups, whose links all have a rate. The seed chooses the leaders. */
+    static SimulatedIdleGroups onSlowLinks(long seed, int count, long bytesPerSecond) {
+        List<String> names = IntStream.range(0, count).mapToObj(i -> "g" + i).toList();
+        // Other seeds would have five hosts, or one of an earlier version.
+        SimulatedIdleGroups groups = new SimulatedIdleGroups(12 * seed + 1, true, names);
+        groups.hosts.values().forEach(Host::start);
+        groups.settle();
+        for (Host from : groups.hosts.values()) {
+            groups.hosts.values().forEach(to -> groups.links.limit(from.number(), to.number(), bytesPerSecond));
+        }
+        return groups;
+    }
+
+    /** The leader of each group that has one which all replicas follow. */
+    Map<String, RaftNode> leaders() {
+        Map<String, RaftNode> leaders = new TreeMap<>();
+        names.forEach(group -> leader(group, null)
+                .filter(leader -> replicas(group).allMatch(replica -> replica.follows(leader)))
+                .ifPresent(leader -> leaders.put(group, leader.node)));
+        return leaders;
+    }
+
+    /** Whether a group has another leader than this one, which may not know it yet. */
+    boolean hasReplaced(String group, RaftNode former) {
+        return replicas(group).anyMatch(replica -> replica.role == Role.LEADER && replica.node != former);
+    }
+
+    /** For how long no replica of a group has sent a message. */
+    long silentMillis(String group) {
+        return (world.nowNanos() - sentNanos.get(group)) / MILLI;
     }
 
     /**
@@ -290,7 +350,7 @@ public final class SimulatedIdleGroups {
         pass(random.nextInt(4_000));
     }
 
-    private void pass(long millis) {
+    void pass(long millis) {
         world.runUntil(world.nowNanos() + millis * MILLI);
     }
 
@@ -371,9 +431,15 @@ public final class SimulatedIdleGroups {
                     .map(other -> other.process);
         }
 
-        void carry(NodeId to, Consumer<HostProcess> delivery) {
+        int number() {
+            return List.copyOf(hosts.keySet()).indexOf(id);
+        }
+
+        void carry(NodeId to, long bytes, Consumer<HostProcess> delivery) {
             Host target = hosts.get(to);
-            if (!isCutOff && !target.isCutOff && random.nextInt(100) >= lossPercent) {
+            if (links.isLimited(number(), target.number())) {
+                links.send(number(), target.number(), FRAME_BYTES + bytes, () -> delivery.accept(target.process));
+            } else if (!isCutOff && !target.isCutOff && random.nextInt(100) >= lossPercent) {
                 world.at(Math.max(world.nowNanos(), target.pausedUntilNanos) + random.nextLong(5 * MILLI), () -> {
                     if (target.process != null) {
                         delivery.accept(target.process);
@@ -407,6 +473,11 @@ public final class SimulatedIdleGroups {
             replicas.values().forEach(replica -> replica.receiver.onUnreachable(peer));
         }
 
+        void signOfLife(NodeId peer) {
+            receiver.ifPresent(ofTopic -> ofTopic.signOfLife(peer));
+            replicas.values().forEach(replica -> replica.receiver.onSignOfLife(peer));
+        }
+
         @Override
         public NodeId self() {
             return host.id;
@@ -429,7 +500,8 @@ public final class SimulatedIdleGroups {
 
         @Override
         public boolean send(String topic, NodeId to, byte[] bytes) {
-            host.carry(to, there -> there.receiver.ifPresent(ofTopic -> ofTopic.received(host.id, bytes)));
+            host.carry(
+                    to, bytes.length, there -> there.receiver.ifPresent(ofTopic -> ofTopic.received(host.id, bytes)));
             return true;
         }
 
@@ -538,15 +610,21 @@ public final class SimulatedIdleGroups {
         @Override
         public void send(Message message) {
             raftMessageNanos = world.nowNanos();
+            sentNanos.put(group, raftMessageNanos);
+            long bytes = message instanceof Message.AppendEntries append ? Entries.sizeOf(append.entries()) : 0;
             process.host.carry(
-                    message.to(), there -> there.replicas.get(group).receiver.onMessage(message));
+                    message.to(),
+                    bytes,
+                    there -> there.replicas.get(group).receiver.onMessage(message));
         }
 
         @Override
         public boolean sendReport(NodeId to, byte[] report) {
             if (process.host.sleeps) {
                 process.host.carry(
-                        to, there -> there.replicas.get(group).receiver.onReport(node.id(), report));
+                        to,
+                        report.length,
+                        there -> there.replicas.get(group).receiver.onReport(node.id(), report));
             }
             return process.host.sleeps;
         }

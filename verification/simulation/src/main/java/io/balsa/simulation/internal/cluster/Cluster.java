@@ -38,7 +38,7 @@ public final class Cluster {
         this.world = world;
         this.options = options;
         this.plan = plan;
-        this.network = new SimulatedNetwork(world, plan, mostNodes() + plan.clients());
+        this.network = new SimulatedNetwork(world, plan, mostNodes() + plan.clients(), nodes);
         this.clocks = world.random("clocks");
         for (int i = 0; i < plan.nodes(); i++) {
             add(new SimulatedNode(this, i, pace(clocks), false, Optional.empty(), Optional.empty()));
@@ -59,7 +59,7 @@ public final class Cluster {
         this.world = former.world;
         this.options = former.options;
         this.plan = former.plan;
-        this.network = new SimulatedNetwork(world, plan, mostNodes() + plan.clients());
+        this.network = new SimulatedNetwork(world, plan, mostNodes() + plan.clients(), nodes);
         this.clocks = world.random("clocks");
         for (NodeId member : first.configuration().members()) {
             add(new SimulatedNode(this, nodes.size(), pace(clocks), true, Optional.empty(), Optional.of(member)));

@@ -59,6 +59,7 @@ public record FaultPlan(
     private static final int SEEDS_PER_RESTORED_CLUSTER = 4;
 
     private static final int SEEDS_PER_LOST_DATA = 16;
+    private static final int SEEDS_PER_TRICKLE = 16;
     /** The faults that need clusters of their own. One seed in so many, among those with all faults, ends with each. */
     private static final Map<Fault, Integer> SEEDS_PER_SCENARIO =
             new EnumMap<>(Map.of(Fault.STRANDED_CHANGE, 8, Fault.FULL_STATE, 64, Fault.OLDER_VERSION, 32));
@@ -87,6 +88,7 @@ public record FaultPlan(
             boolean isDrawnLast = fault == Fault.EDITED_LIST
                     || fault == Fault.ONE_REACHABLE_NODE
                     || fault == Fault.LOST_DATA
+                    || fault == Fault.TRICKLE
                     || SEEDS_PER_SCENARIO.containsKey(fault)
                     || SEEDS_PER_LINK_SCENARIO.containsKey(fault);
             if (fault == Fault.RESTORED_CLUSTER || (!isDrawnLast && random.nextInt(100) < percent)) {
@@ -136,6 +138,7 @@ public record FaultPlan(
         }
         SEEDS_PER_LINK_SCENARIO.forEach(drawScenario);
         drawScenario.accept(Fault.LOST_DATA, SEEDS_PER_LOST_DATA);
+        drawScenario.accept(Fault.TRICKLE, SEEDS_PER_TRICKLE);
         return plan;
     }
 

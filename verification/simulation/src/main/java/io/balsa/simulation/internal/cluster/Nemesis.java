@@ -60,7 +60,8 @@ public final class Nemesis {
                         BLACK_HOLE,
                         SLOW_LINK,
                         OLDER_VERSION,
-                        LOST_DATA -> injected.put(kind, 0L);
+                        LOST_DATA,
+                        TRICKLE -> injected.put(kind, 0L);
                 default -> kinds.add(kind);
             }
         }
@@ -185,7 +186,8 @@ public final class Nemesis {
                             BLACK_HOLE,
                             SLOW_LINK,
                             OLDER_VERSION,
-                            LOST_DATA -> false;
+                            LOST_DATA,
+                            TRICKLE -> false;
                 };
         if (struck) {
             struck(fault);

@@ -1,6 +1,7 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.simulation.internal.world.World;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** The network between all machines. Each connection may delay, lose, repeat or hold back messages, or be cut. */
@@ -14,6 +15,7 @@ public final class SimulatedNetwork {
     private final long meanDelayNanos;
     private final boolean[][] cut;
     private final long[][] cloggedUntilNanos;
+    private final TricklingLinks trickling;
     private int lossPerMille;
     private int replayPerMille;
     private boolean hasJitter = true;
@@ -21,7 +23,8 @@ public final class SimulatedNetwork {
     private long lost;
     private long replayed;
 
-    SimulatedNetwork(World world, FaultPlan plan, int endpoints) {
+    /** @param nodes the servers, which may still be added */
+    SimulatedNetwork(World world, FaultPlan plan, int endpoints, List<SimulatedNode> nodes) {
         this.world = world;
         this.random = world.random("network");
         this.meanDelayNanos = plan.meanDelayNanos();
@@ -29,11 +32,37 @@ public final class SimulatedNetwork {
         this.replayPerMille = plan.replayPerMille();
         this.cut = new boolean[endpoints][endpoints];
         this.cloggedUntilNanos = new long[endpoints][endpoints];
+        this.trickling = new TricklingLinks(world, new TricklingLinks.Servers() {
+            @Override
+            public void carry(int from, int to, Runnable arrival) {
+                if (!cut[from][to]) {
+                    world.after(meanDelayNanos, arrival);
+                }
+            }
+
+            @Override
+            public void onProcess(int server, Runnable action) {
+                nodes.get(server).onTransport(transport -> action.run());
+            }
+
+            @Override
+            public void signOfLife(int server, int peer) {
+                nodes.get(server).transport().signOfLife(nodes.get(peer).id());
+            }
+        });
+    }
+
+    public TricklingLinks trickling() {
+        return trickling;
     }
 
     /** Carries a message between servers, or loses it. */
-    void sendMessage(int from, int to, Runnable delivery) {
+    void sendMessage(int from, int to, int bytes, Runnable delivery) {
         messages++;
+        if (trickling.isLimited(from, to)) {
+            trickling.send(from, to, bytes, delivery);
+            return;
+        }
         if (cut[from][to] || random.nextInt(1000) < lossPerMille) {
             lost++;
             return;

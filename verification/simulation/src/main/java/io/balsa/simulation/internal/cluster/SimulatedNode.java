@@ -356,6 +356,11 @@ public final class SimulatedNode {
         running.ifPresent(process -> whenAwake(process, () -> action.accept(process.transport)));
     }
 
+    /** The connections of the process, which must be running. */
+    SimulatedTransport transport() {
+        return running.orElseThrow().transport;
+    }
+
     /** Called when a request of a client has arrived through the network. */
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
         CompletableFuture<ClientResponse> answer = new CompletableFuture<>();

@@ -238,18 +238,18 @@ final class SimulatedTransport implements Transport, Identification {
             return;
         }
         cluster.ledger().speaks(self, to, message);
-        cluster.network().sendMessage(self.index(), to.index(), () -> to.arrive(there.directory, bytes));
+        cluster.network().sendMessage(self.index(), to.index(), bytes.length, () -> to.arrive(there.directory, bytes));
     }
 
     @Override
     public boolean sendReport(NodeId to, byte[] report) {
-        return sendBeside(to, there -> there.receiver.onReport(self.id(), report));
+        return sendBeside(to, report, there -> there.receiver.onReport(self.id(), report));
     }
 
     /** Sends a member message to all connected peers. */
     void broadcast(byte[] bytes) {
         for (SimulatedNode peer : cluster.nodes()) {
-            if (!sendBeside(peer.id(), there -> there.broadcasts.accept(self.id(), bytes))) {
+            if (!sendBeside(peer.id(), bytes, there -> there.broadcasts.accept(self.id(), bytes))) {
                 greet(peer);
             }
         }
@@ -265,7 +265,7 @@ final class SimulatedTransport implements Transport, Identification {
                 .collect(Collectors.toMap(id -> id, id -> ""));
     }
 
-    private boolean sendBeside(NodeId to, Consumer<SimulatedTransport> delivery) {
+    private boolean sendBeside(NodeId to, byte[] bytes, Consumer<SimulatedTransport> delivery) {
         SimulatedTransport there = links.get(to);
         if (hasEnded() || there == null || there.hasEnded()) {
             return false;
@@ -274,6 +274,7 @@ final class SimulatedTransport implements Transport, Identification {
                 .sendMessage(
                         self.index(),
                         there.self.index(),
+                        bytes.length,
                         () -> there.self.onTransport(running -> {
                             if (running == there && !running.closed) {
                                 delivery.accept(running);
@@ -286,6 +287,12 @@ final class SimulatedTransport implements Transport, Identification {
     void reportClosed(NodeId peer) {
         if (!hasEnded() && links.containsKey(peer)) {
             receiver.onUnreachable(peer);
+        }
+    }
+
+    void signOfLife(NodeId peer) {
+        if (!closed && receiver != null) {
+            receiver.onSignOfLife(peer);
         }
     }
 

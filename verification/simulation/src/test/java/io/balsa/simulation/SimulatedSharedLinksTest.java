@@ -41,9 +41,13 @@ class SimulatedSharedLinksTest {
         return leaders.keySet().stream()
                 .filter(group -> !group.equals(BUSY))
                 .filter(group ->
-                        leaders.get(group).id().equals(leaders.get(BUSY).id()) == isOnTheSameHost)
+                        isOnBusyHost(group) == isOnTheSameHost)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private boolean isOnBusyHost(String group) {
+        return leaders.get(group).id().equals(leaders.get(BUSY).id());
     }
 
     private void passWithTheSameLeaders(long millis) {
@@ -118,11 +122,15 @@ class SimulatedSharedLinksTest {
 
     @Test
     void sleepingGroupsLeaveAHostWhoseLinksOnlyTrickle() {
-        start(10_000);
+        start(20_000);
         String idle = neighbor(true);
-        propose(BUSY, 1_000_000);
+        leaders.keySet().stream()
+                .filter(group -> !group.equals(idle) && isOnBusyHost(group))
+                .forEach(group -> propose(group, 1_000_000));
 
-        hosts.pass(2 * RaftCore.MAX_FRAME_DELAY_MILLIS + 5_000);
+        hosts.pass(RaftCore.MAX_FRAME_DELAY_MILLIS - 1_000);
+        assertThat(hosts.silentMillis(idle)).isGreaterThan(RaftCore.MAX_FRAME_DELAY_MILLIS - 1_000);
+        hosts.pass(RaftCore.MAX_FRAME_DELAY_MILLIS + 5_000);
 
         assertThat(hosts.hasReplaced(idle, leaders.get(idle))).isTrue();
     }

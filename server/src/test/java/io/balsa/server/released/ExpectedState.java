@@ -172,6 +172,11 @@ record ExpectedState(Map<String, Object> json) {
         return ((List<?>) json.get(name)).stream().map(String.class::cast).toList();
     }
 
+    /** For names that only some releases have added. */
+    List<String> stringsIfAny(String name) {
+        return json.containsKey(name) ? strings(name) : List.of();
+    }
+
     String string(String name) {
         return (String) json.get(name);
     }

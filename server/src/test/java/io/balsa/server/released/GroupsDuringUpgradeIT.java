@@ -84,7 +84,7 @@ class GroupsDuringUpgradeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6"})
+    @ValueSource(strings = {"ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6", "6cdfc01b"})
     @Tag("full")
     // The other hosts only have to run.
     @SuppressWarnings("try")

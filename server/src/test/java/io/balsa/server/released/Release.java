@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 record Release(Path directory) {
     /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "6cdfc01b";
+    static final String LATEST = "3a6e5df7";
 
     static List<Release> all() {
         try {

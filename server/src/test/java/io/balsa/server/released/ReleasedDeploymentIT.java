@@ -14,8 +14,10 @@ import io.balsa.server.support.YamlTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +33,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedDeploymentIT {
     private static final String COMPONENT = "- ../deploy/kubernetes/components/";
 
+    /** It maps the keys of the Secret that the component {@code tls} mounts, so it never stands alone. */
+    private static final String CERT_MANAGER = "cert-manager";
+
     /** Shows that the build has the user's copy of the configuration, which otherwise may equal Balsa's. */
     private static final String OWN_LINE = "# The user's own line.";
 
@@ -40,18 +45,36 @@ class ReleasedDeploymentIT {
     static Stream<Arguments> builds() throws IOException {
         Stream.Builder<Arguments> builds = Stream.builder();
         for (Release release : Release.withKustomization()) {
-            List<String> all =
-                    List.copyOf(ExpectedState.of(release).part("components").keySet());
+            List<String> all = List.copyOf(expectedOf(release).part("components").keySet());
             builds.add(Arguments.of(release, List.of())).add(Arguments.of(release, all));
-            all.forEach(component -> builds.add(Arguments.of(release, List.of(component))));
+            for (String component : all) {
+                if (component.equals(CERT_MANAGER)) {
+                    builds.add(Arguments.of(release, List.of("tls", component)));
+                    builds.add(Arguments.of(release, List.of("tls", "backup", component)));
+                } else {
+                    builds.add(Arguments.of(release, List.of(component)));
+                }
+            }
         }
         return builds.build();
+    }
+
+    /** A release lists only its new names, so this adds those of the first one with a kustomization. */
+    private static ExpectedState expectedOf(Release release) throws IOException {
+        ExpectedState first = ExpectedState.of(new Release(release.directory().resolveSibling("6cdfc01b")));
+        ExpectedState own = ExpectedState.of(release);
+        Map<String, Object> components = new TreeMap<>(first.part("components"));
+        components.putAll(own.part("components"));
+        Map<String, Object> names = new HashMap<>(first.json());
+        names.putAll(own.json());
+        names.put("components", components);
+        return new ExpectedState(names);
     }
 
     @ParameterizedTest
     @MethodSource("builds")
     void theKustomizationBuilds(Release release, List<String> components) throws IOException {
-        ExpectedState expected = ExpectedState.of(release);
+        ExpectedState expected = expectedOf(release);
         String built = build(release, components);
         Map<String, Object> objects = Manifests.parse(built);
 
@@ -69,12 +92,19 @@ class ReleasedDeploymentIT {
             if (added.json().containsKey("objects")) {
                 assertThat(objects.keySet()).as(name).containsAll(added.strings("objects"));
             }
+            if (name.equals(CERT_MANAGER)) {
+                assertThat(built.split("(?m)^---$", -1))
+                        .filteredOn(object -> object.contains("secretName: balsa-tls") && object.contains("volumes:"))
+                        .hasSizeGreaterThanOrEqualTo(components.contains("backup") ? 2 : 1)
+                        .allSatisfy(workload -> assertThat(workload.lines().map(String::strip))
+                                .containsAll(added.strings("lines")));
+            }
         }
     }
 
     @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#withKustomization")
-    void aNodeStartsWithTheConfigurationAndReportsTheHealthParts(Release release) throws IOException {
+    void aNodeStartsWithTheConfigurationAndReportsTheHealthPartsAndMetrics(Release release) throws IOException {
         Path config = Manifests.configurationOfPod(Manifests.parse(build(release, List.of("tls"))), directory);
         Path certificates = directory.resolve("certificates");
         Cli.run("certificates", "create", "--directory", certificates.toString(), "n1=balsa-1.balsa")
@@ -100,16 +130,18 @@ class ReleasedDeploymentIT {
                 List.of("serve", "--config", config.toString()))) {
             node.awaitLine(line -> line.startsWith("ready:"));
             HttpApiClient http = HttpApiClient.of("127.0.0.1:" + httpPort);
-            List<String> parts = ExpectedState.of(release).strings("healthParts");
-            await().untilAsserted(() ->
-                    assertThat(ReleasedOperationsIT.healthParts(http)).containsAll(parts));
+            ExpectedState expected = expectedOf(release);
+            await().untilAsserted(() -> {
+                assertThat(ReleasedOperationsIT.healthParts(http)).containsAll(expected.strings("healthParts"));
+                assertThat(expected.stringsIfAny("metrics")).isSubsetOf(ReleasedOperationsIT.metricNames(http).toList());
+            });
         }
     }
 
     @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#withKustomization")
     void theAlertsAndFilesRemain(Release release) throws IOException {
-        ExpectedState expected = ExpectedState.of(release);
+        ExpectedState expected = expectedOf(release);
         // This one is commented out, since it can't tell an election's standby from a client that is stuck.
         assertThat(Repository.lines("deploy/monitoring/prometheus-alerts.yml").stream()
                         .map(line -> line.replace("#- alert: BalsaLockWaitIsLong", "BalsaLockWaitIsLong"))

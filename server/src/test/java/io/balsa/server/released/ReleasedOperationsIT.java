@@ -213,7 +213,7 @@ class ReleasedOperationsIT {
         return JarProcess.start(directory, List.of("serve", "--config", config.toString()));
     }
 
-    private static Stream<String> metricNames(HttpApiClient http) {
+    static Stream<String> metricNames(HttpApiClient http) {
         return metrics(http).map(line -> line.split("[{ ]", 2)[0]);
     }
 

@@ -59,7 +59,10 @@ class ReleasedProgramsTest {
 
     /** These take an empty directory instead. */
     private static final Set<String> WITH_EMPTY_DIRECTORY =
-            Set.of("GrowingGroup", "ImportedStates", "DeletedFiles", "ForeignFiles");
+            Set.of("GrowingGroup", "ImportedStates", "DeletedFiles", "ForeignFiles", "TextPuts", "RecreatedMember", "LateModules");
+
+    /** These delete open files. */
+    private static final Set<String> ONLY_ON_LINUX = Set.of("DeletedFiles.java", "RecreatedMember.java");
 
     /** The data of {@code StoredImports} names this port, which a member that joins may try. */
     private static final int IMPORTED_PORT = 17121;
@@ -81,7 +84,9 @@ class ReleasedProgramsTest {
             entry("StoredMembers", 3),
             entry("LeaderCommands", 3),
             entry("ImportedStates", 2),
-            entry("StoredImports", 2));
+            entry("StoredImports", 2),
+            entry("RecreatedMember", 3),
+            entry("LateModules", 2));
 
     /** Classes that other programs use. */
     private static final Set<String> SHARED =
@@ -111,7 +116,7 @@ class ReleasedProgramsTest {
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("programs")
     void aReleasedProgramRuns(Release release, String file, Path source, @TempDir Path data) throws Exception {
-        assumeTrue(OS.LINUX.isCurrentOs() || !file.equals("DeletedFiles.java"), "it deletes open files, as on Linux");
+        assumeTrue(OS.LINUX.isCurrentOs() || !ONLY_ON_LINUX.contains(file), "it deletes open files, as on Linux");
         ReleasedProgram program = ReleasedProgram.compile(source, classes);
         if (CLIENTS.contains(program.name())) {
             runBesideANode(program);

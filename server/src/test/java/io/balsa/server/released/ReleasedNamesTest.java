@@ -1,0 +1,30 @@
+package io.balsa.server.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.health.ApplyCost;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.server.support.Repository;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Texts that released clients and scripts rely on, and that no released program provokes. */
+class ReleasedNamesTest {
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withKustomization")
+    void theRejectionsKeepTheirTexts(Release release) throws IOException {
+        assertThat(ExpectedState.of(release).stringsIfAny("rejections"))
+                .<ClientResponse>map(ClientResponse.Busy::new)
+                .isSubsetOf(ApplyCost.OVERLOADED, ApplyCost.CONGESTED, ApplyCost.REPLACED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withKustomization")
+    void thePresetsRemain(Release release) throws IOException {
+        List<String> presets = Repository.lines("bench/src/main/resources/io/balsa/bench/command/presets.txt");
+        assertThat(ExpectedState.of(release).stringsIfAny("presets"))
+                .allMatch(name -> presets.contains("[" + name + "]"));
+    }
+}

@@ -8,14 +8,36 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A command that uses the input and output of this process, and can be ended together with its descendants. */
 final class ChildProcess {
     private static final long POLL_MILLIS = 20;
+    private static final long POLLS_BEFORE_NOTE = 2_000 / POLL_MILLIS;
+    private static final long SIGNAL_POLLS = 500 / POLL_MILLIS;
+    private static final long SCAN_MILLIS = 500;
 
     private final Process process;
+
+    /**
+     * The descendants at the last scan. A signal to the whole process group, as from Ctrl-C or systemd, may end the
+     * command before {@link #forward} runs, and then the system no longer knows them as its descendants.
+     */
+    private volatile List<ProcessHandle> lastSeen = List.of();
+
+    /** The processes that the command had when it was told to stop; empty until then. Guarded by this. */
+    private final Set<ProcessHandle> stopping = new LinkedHashSet<>();
+
+    /** The forwarded signal that the survivors of the command have not got yet, or null. Guarded by this. */
+    private Signals.Signal forSurvivors;
 
     private ChildProcess(Process process) {
         this.process = process;
@@ -51,68 +73,150 @@ final class ChildProcess {
         return process.pid();
     }
 
-    /** Passes a signal on to the command. */
-    void forward(Signals.Signal signal) {
+    /** Passes a signal on to the command. Its descendants get it only if they outlive the command. */
+    synchronized void forward(Signals.Signal signal) {
+        stopping.addAll(tree());
+        stopping.addAll(lastSeen);
+        forSurvivors = signal;
+        send(signal, List.of(process.toHandle()));
+        notifyAll();
+    }
+
+    private static void send(Signals.Signal signal, List<ProcessHandle> processes) {
         if (signal.name().equals("TERM")) {
-            process.destroy();
+            processes.forEach(ProcessHandle::destroy);
         } else if (!PlatformFiles.IS_WINDOWS) {
             // On Windows, Ctrl-C reaches all processes of the console, and nothing else sends SIGINT.
-            forwardInterrupt();
+            interrupt(running(processes));
         }
     }
 
     /**
-     * At a terminal, Ctrl-C has reached the command already. A second SIGINT has another meaning for many programs, so it is sent
-     * only without a terminal.
+     * At a terminal, Ctrl-C has reached the processes already. A second SIGINT has another meaning for many programs,
+     * so it is sent only without a terminal.
      */
-    private void forwardInterrupt() {
+    private static void interrupt(List<ProcessHandle> processes) {
+        if (processes.isEmpty()) {
+            return;
+        }
         try {
-            new ProcessBuilder("sh", "-c", "test -t 0 || kill -s INT " + process.pid())
+            new ProcessBuilder("sh", "-c", "test -t 0 || kill -s INT " + ids(processes))
                     .inheritIO()
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException e) {
-            process.destroy();
+            processes.forEach(ProcessHandle::destroy);
         }
     }
 
-    /** Waits for the end. Returns the exit code, or 128 plus the number of the signal that ended the command. */
+    private static String ids(List<ProcessHandle> processes) {
+        return processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+    }
+
+    /** Waits for the command. Returns its exit code, or 128 plus the number of the signal that ended it. */
     int await() throws InterruptedException {
-        return process.waitFor();
+        while (!process.waitFor(SCAN_MILLIS, TimeUnit.MILLISECONDS)) {
+            List<ProcessHandle> seen = process.descendants().toList();
+            if (process.isAlive()) {
+                lastSeen = seen;
+            }
+        }
+        return process.exitValue();
+    }
+
+    /**
+     * After the command has exited, waits for the processes that it had when it was told to stop, and passes the signal
+     * on to them. Like the command, they may take any time. If it was never told to stop, its processes are left alone.
+     *
+     * @param isCancelled ends the wait
+     * @param onDelay gets the ids of the processes, once, if they take long
+     */
+    void awaitSurvivors(BooleanSupplier isCancelled, Consumer<String> onDelay) throws InterruptedException {
+        awaitSignalOfGroup();
+        for (long polls = 0; !isCancelled.getAsBoolean(); polls++) {
+            List<ProcessHandle> survivors = signalSurvivors();
+            if (survivors.isEmpty()) {
+                return;
+            }
+            if (polls == POLLS_BEFORE_NOTE) {
+                onDelay.accept(ids(survivors));
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** A signal to the whole process group may end the command before this JVM has handled its own copy. */
+    private synchronized void awaitSignalOfGroup() throws InterruptedException {
+        for (long polls = 0; polls < SIGNAL_POLLS && stopping.isEmpty() && !running(lastSeen).isEmpty(); polls++) {
+            wait(POLL_MILLIS);
+        }
+    }
+
+    /** Returns the processes that were told to stop and still run. They get each forwarded signal once. */
+    private synchronized List<ProcessHandle> signalSurvivors() {
+        if (forSurvivors != null) {
+            stopping.addAll(tree());
+            // A shell starts its background jobs with SIGINT ignored, so that signal would never stop them.
+            Map<Boolean, List<ProcessHandle>> needsTerm =
+                    running(stopping).stream().collect(Collectors.partitioningBy(ProcessStates::mayIgnoreInterrupt));
+            needsTerm.get(true).forEach(ProcessHandle::destroy);
+            send(forSurvivors, needsTerm.get(false));
+            forSurvivors = null;
+        }
+        return running(stopping);
     }
 
     /**
      * Ends the command and its descendants with SIGTERM, and with SIGKILL those that are still there later. Returns when this is
-     * done. A descendant whose parent has ended is not found. A process group would include it, but would take the terminal away
-     * from all of them.
+     * done. A descendant whose parent exited before any signal is not found. A process group would include it, but
+     * would take the terminal away from all of them.
      */
     void endTree(Duration grace) {
-        List<ProcessHandle> tree = tree();
+        List<ProcessHandle> tree = stopTree();
         tree.forEach(ProcessHandle::destroy);
         long beganNanos = System.nanoTime();
         try {
             // It polls, since onExit needs a thread for each process, and the command may have left none.
-            while (tree.stream().anyMatch(ProcessHandle::isAlive)) {
+            while (!running(tree).isEmpty()) {
                 if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(grace) >= 0) {
-                    killForcibly(tree);
+                    killForcibly();
                     return;
                 }
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {
-            killForcibly(tree);
+            killForcibly();
             Thread.currentThread().interrupt();
         }
     }
 
-    private void killForcibly(List<ProcessHandle> tree) {
+    private void killForcibly() {
         // Includes processes that were started in the meantime.
-        tree().forEach(ProcessHandle::destroyForcibly);
-        tree.forEach(ProcessHandle::destroyForcibly);
+        stopTree().forEach(ProcessHandle::destroyForcibly);
     }
 
-    private List<ProcessHandle> tree() {
-        List<ProcessHandle> tree = new ArrayList<>(process.descendants().toList());
-        tree.add(0, process.toHandle());
+    private synchronized List<ProcessHandle> stopTree() {
+        stopping.addAll(tree());
+        return List.copyOf(stopping);
+    }
+
+    /** The command and the processes that were told to stop, each before its current descendants. */
+    private synchronized Set<ProcessHandle> tree() {
+        List<ProcessHandle> roots = new ArrayList<>(List.of(process.toHandle()));
+        roots.addAll(running(stopping));
+        Set<ProcessHandle> tree = new LinkedHashSet<>();
+        for (ProcessHandle root : roots) {
+            if (tree.add(root)) {
+                root.descendants().forEach(tree::add);
+            }
+        }
         return tree;
+    }
+
+    /** Java counts a zombie as alive, and the first process of a container may never reap it. */
+    private static List<ProcessHandle> running(Collection<ProcessHandle> processes) {
+        return processes.stream()
+                .filter(each -> each.isAlive() && !ProcessStates.isZombie(each.pid()))
+                .toList();
     }
 }

@@ -32,8 +32,10 @@ import picocli.CommandLine.Parameters;
                     + "one it has seen. That also protects against a paused process, or one that outlives a balsa "
                     + "killed by SIGKILL.",
             "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after "
-                    + "--kill-after. SIGINT and SIGTERM are forwarded to the command. Processes that it leaves in "
-                    + "the background, and descendants whose parent has exited, are not tracked.",
+                    + "--kill-after.",
+            "SIGINT and SIGTERM are forwarded to the command and, once it exits, to the descendants that it had "
+                    + "(SIGTERM if they ignore SIGINT). The lock is held until all have exited. Daemons that detached "
+                    + "earlier, or remain after a normal exit, keep running.",
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
         })
 final class LockRunCommand extends ClusterCommand {
@@ -119,11 +121,18 @@ final class LockRunCommand extends ClusterCommand {
             lease.onLost(Urgent.task(() -> toEnd.complete(started)));
             Orphans.reapIfFirstProcess(started.get().pid(), output);
             int exitCode = started.get().await();
+            started.get().awaitSurvivors(toEnd::isDone, this::tellOfSurvivors);
             removeUnlessShuttingDown(hook);
             return isHeldToTheEnd(lease) ? exitCode : lost();
         } finally {
             toEnd.complete(Optional.empty());
         }
+    }
+
+    private void tellOfSurvivors(String ids) {
+        String note = "lock '" + name + "' stays held until these processes of the command exit: " + ids;
+        // Queued, since the lock must be released even if standard error blocks.
+        Log.queue().offer(() -> output.note(note), 0);
     }
 
     private static void removeUnlessShuttingDown(Thread hook) {

@@ -4,9 +4,6 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
 import io.balsa.raft.pools.SchedulingPool;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +47,7 @@ final class Orphans {
         Set<Long> present = ProcessHandle.current()
                 .children()
                 .map(ProcessHandle::pid)
-                .filter(pid -> pid != command && isZombie(pid))
+                .filter(pid -> pid != command && ProcessStates.isZombie(pid))
                 .collect(Collectors.toSet());
         try {
             present.stream()
@@ -62,16 +59,6 @@ final class Orphans {
                     "ended processes stay as zombies, because this is process 1 and may load no native code; start the container"
                             + " with docker run --init, or set shareProcessNamespace: true in the pod");
             thread.shutdown();
-        }
-    }
-
-    private static boolean isZombie(long pid) {
-        try {
-            String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-            // The name of the program is in brackets, and may have any characters.
-            return line.startsWith(" Z", line.lastIndexOf(')') + 1);
-        } catch (IOException hasGone) {
-            return false;
         }
     }
 

@@ -1,0 +1,271 @@
+package io.balsa.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.server.support.Cli;
+import io.balsa.server.support.Host;
+import io.balsa.server.support.JarCluster;
+import io.balsa.server.support.JarProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** After a signal, {@code lock run} holds its lock until the processes that the command had have exited. */
+class LockRunStopIT {
+    /** A program that cleans up after a signal, until the test creates the file {@code clean}. */
+    private static final String WORKER = """
+            clean() { echo "cleaning after $1" >>log; until [ -e clean ]; do sleep 0.05; done; echo done >>log; exit; }
+            trap 'clean TERM' TERM
+            trap 'clean INT' INT
+            echo "worker=$$" >&3
+            while :; do sleep 0.05; done
+            """;
+
+    private static final String WAITING = "stays held until these processes of the command exit: ";
+
+    private static JarCluster cluster;
+    private static int locks;
+
+    private final String lock = "job-" + locks++;
+    private final List<ProcessHandle> started = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void startTheCluster(@TempDir Path clusterDirectory) {
+        cluster = JarCluster.start(clusterDirectory, 1);
+    }
+
+    @AfterAll
+    static void stopTheCluster() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void writeTheWorker() throws IOException {
+        Files.writeString(directory.resolve("worker.sh"), WORKER);
+        Files.createFile(directory.resolve("log"));
+    }
+
+    @AfterEach
+    void endTheJob() {
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** The job, the signal to Balsa, the signal that the worker gets, and the exit code. */
+    private static Stream<Arguments> jobs() {
+        String acceptingInterrupts = "trap 'exit 9' INT; env --default-signal=INT sh worker.sh & wait";
+        return Stream.of(
+                Arguments.of("exec sh worker.sh", "TERM", "TERM", 0),
+                Arguments.of("exec sh worker.sh", "INT", "INT", 0),
+                Arguments.of("sh worker.sh; echo next step >>log", "TERM", "TERM", 143),
+                Arguments.of("sh -c 'sh worker.sh; echo next step >>log'; :", "TERM", "TERM", 143),
+                Arguments.of("sh worker.sh | cat", "TERM", "TERM", 143),
+                Arguments.of("setsid sh worker.sh; :", "TERM", "TERM", 143),
+                Arguments.of("sh worker.sh & wait", "TERM", "TERM", 143),
+                Arguments.of("trap 'exit 0' TERM; sh worker.sh & wait", "TERM", "TERM", 0),
+                Arguments.of("trap 'exit 9' INT; sh worker.sh & wait", "INT", "TERM", 9),
+                Arguments.of(acceptingInterrupts, "INT", "INT", 9));
+    }
+
+    @ParameterizedTest
+    @MethodSource("jobs")
+    void theLockIsHeldUntilTheWorkerHasCleanedUp(String job, String signal, String received, int exitCode)
+            throws IOException {
+        try (JarProcess holder = lockRun(job)) {
+            ProcessHandle worker = awaitWorker(holder);
+            holder.signal(signal);
+            awaitCleaning(holder);
+            assertThat(isHeld()).isTrue();
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(exitCode);
+            assertThat(log()).containsExactly("cleaning after " + received, "done");
+            await().until(() -> !worker.isAlive());
+        }
+    }
+
+    @Test
+    void aSurvivorIsNamedAndNotKilledAndGetsFurtherSignals() throws IOException {
+        try (JarProcess holder = lockRun("sh worker.sh; :")) {
+            ProcessHandle worker = awaitWorker(holder);
+            holder.signal("TERM");
+            // The note comes long after --kill-after.
+            awaitNote(holder);
+            assertThat(holder.err()).contains(WAITING + worker.pid());
+            holder.signal("INT");
+            await().until(() -> log().contains("cleaning after INT"));
+            assertThat(isHeld()).isTrue();
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(143);
+            assertThat(log()).endsWith("done");
+        }
+    }
+
+    @Test
+    void aSurvivorIsKilledWhenTheLockIsLost() {
+        try (JarProcess holder = lockRun("sh worker.sh; :")) {
+            ProcessHandle worker = awaitWorker(holder);
+            holder.signal("TERM");
+            awaitCleaning(holder);
+            cluster.cli("lock", "release", (String) show().get("lease")).succeeded();
+            assertThat(holder.awaitEnd().exitCode()).isEqualTo(93);
+            await().until(() -> !worker.isAlive());
+        }
+    }
+
+    /** Ctrl-C and systemd signal all processes at once. Here the shell is certainly gone before Balsa handles it. */
+    @Test
+    void aSignalThatEndsTheShellFirstLosesNoWorker() throws IOException {
+        try (JarProcess holder = lockRun("sh worker.sh; :")) {
+            ProcessHandle worker = awaitWorker(holder);
+            ProcessHandle shell = worker.parent().orElseThrow();
+            // Balsa scans the processes several times from one renewal to the next.
+            awaitRenewal();
+            awaitRenewal();
+            holder.signal("STOP");
+            shell.destroy();
+            await().until(() -> !worker.parent().equals(Optional.of(shell)));
+            holder.signal("TERM");
+            holder.signal("CONT");
+            awaitCleaning(holder);
+            assertThat(isHeld()).isTrue();
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(143);
+        }
+    }
+
+    @Test
+    void afterAHangUpTheLockIsHeldDuringTheGracePeriod() {
+        try (JarProcess holder = lockRun(List.of("env", "--default-signal=HUP"), "5m", "sh worker.sh; :")) {
+            awaitWorker(holder);
+            holder.signal("HUP");
+            await().until(() -> holder.err().contains(WAITING) || !isHeld());
+            assertThat(isHeld()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "INT"})
+    void aJobThatHandlesTheSignalGoesOnWithItsWorker(String signal) throws IOException {
+        String job = "trap 'echo handled' " + signal + "; sh worker.sh & until [ -e end ]; do sleep 0.05; done;"
+                + " kill -KILL $!; exit 5";
+        try (JarProcess holder = lockRun(job)) {
+            awaitWorker(holder);
+            holder.signal(signal);
+            holder.awaitLine("handled"::equals);
+            awaitRenewal();
+            Files.createFile(directory.resolve("end"));
+            assertThat(holder.awaitEnd().exitCode()).isEqualTo(5);
+            assertThat(log()).isEmpty();
+        }
+    }
+
+    @Test
+    void aDaemonOutlivesANormalExit() throws IOException {
+        try (JarProcess holder = lockRun("sh worker.sh & until [ -e end ]; do sleep 0.05; done")) {
+            ProcessHandle daemon = awaitWorker(holder);
+            awaitRenewal();
+            Files.createFile(directory.resolve("end"));
+            assertThat(holder.awaitEnd().exitCode()).isZero();
+            assertThat(isHeld()).isFalse();
+            assertThat(daemon.isAlive()).isTrue();
+            assertThat(log()).isEmpty();
+        }
+    }
+
+    /** The first process of this container reaps no orphans, so the worker stays as a zombie. */
+    @Test
+    void aZombieCountsAsExited() {
+        List<String> container = List.of("unshare", "--pid", "--fork", "--kill-child", "--mount-proc");
+        Host.requireSuccess(
+                "a process can't be the first of a namespace",
+                Stream.concat(container.stream(), Stream.of("true")).toArray(String[]::new));
+        List<String> wrapper = new ArrayList<>(container);
+        wrapper.addAll(List.of("sh", "-c", "(\"$@\"; echo code=$?) & exec tail -f /dev/null", "sh"));
+        try (JarProcess first = lockRun(wrapper, "200ms", "tail -f /dev/null & kill $PPID; wait")) {
+            assertThat(first.awaitLine(line -> line.startsWith("code="))).isEqualTo("code=143");
+            assertThat(isHeld()).isFalse();
+        }
+    }
+
+    private JarProcess lockRun(String job) {
+        return lockRun(List.of(), "200ms", job);
+    }
+
+    private JarProcess lockRun(List<String> wrapper, String killAfter, String job) {
+        // The worker's standard error is discarded, so that the test sees only Balsa's.
+        String script = "exec 3>&1 2>/dev/null; " + job;
+        return JarProcess.start(
+                directory,
+                Map.of("BALSA_CLUSTER", cluster.addresses()),
+                wrapper,
+                List.of("lock", "run", lock, "--ttl", "10s", "--kill-after", killAfter, "--", "sh", "-c", script));
+    }
+
+    private ProcessHandle awaitWorker(JarProcess holder) {
+        String line = holder.awaitLine(printed -> printed.startsWith("worker="));
+        ProcessHandle.of(holder.pid()).orElseThrow().descendants().forEach(started::add);
+        return ProcessHandle.of(Long.parseLong(line.substring("worker=".length())))
+                .orElseThrow();
+    }
+
+    private void awaitCleaning(JarProcess holder) {
+        await().until(() -> !log().isEmpty() || !holder.isAlive());
+        assertThat(holder.isAlive()).as("Balsa waits for the worker").isTrue();
+    }
+
+    private static void awaitNote(JarProcess holder) {
+        await().until(() -> holder.err().contains(WAITING) || !holder.isAlive());
+    }
+
+    private Cli.Result finishCleaning(JarProcess holder) throws IOException {
+        Files.createFile(directory.resolve("clean"));
+        Cli.Result result = holder.awaitEnd();
+        assertThat(isHeld()).isFalse();
+        return result;
+    }
+
+    private void awaitRenewal() {
+        long before = expiryMillis();
+        await().until(() -> expiryMillis() > before + 1_000);
+    }
+
+    /** The time from the acquisition of the lock to its expiry. */
+    private long expiryMillis() {
+        Map<?, ?> holder = (Map<?, ?>) ((List<?>) show().get("holders")).get(0);
+        return ((Number) holder.get("heldMillis")).longValue() + ((Number) holder.get("remainingMillis")).longValue();
+    }
+
+    private List<String> log() {
+        try {
+            return Files.readAllLines(directory.resolve("log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Map<String, Object> show() {
+        Cli.Result result = cluster.cli("lock", "show", lock, "--output", "json");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.json();
+    }
+
+    private boolean isHeld() {
+        return (boolean) show().get("held");
+    }
+}

@@ -147,13 +147,6 @@ public final class Tls {
     }
 
     static SslHandler handler(SSLEngine engine) {
-        return handler(engine, ImmediateExecutor.INSTANCE);
-    }
-
-    static SslHandler handler(SSLEngine engine, Executor tlsWork) {
-        SslHandler handler = new SslHandler(engine, tlsWork);
-        // The time limit of Balsa's handshake covers that of TLS.
-        handler.setHandshakeTimeoutMillis(0);
-        return handler;
+        return TlsBoundedHandler.of(engine, ImmediateExecutor.INSTANCE);
     }
 }

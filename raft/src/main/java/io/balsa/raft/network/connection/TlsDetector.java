@@ -39,7 +39,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = context.pipeline();
         if (first.getUnsignedByte(first.readerIndex()) == TLS_HANDSHAKE) {
             pipeline.addAfter(context.name(), null, new TlsAcceptor(tls));
-            pipeline.addAfter(context.name(), null, Tls.handler(tls.accepting(onlyNodes), tlsWork));
+            pipeline.addAfter(context.name(), null, TlsBoundedHandler.of(tls.accepting(onlyNodes), tlsWork));
         } else {
             handshake.refuseAll(wayOut);
         }

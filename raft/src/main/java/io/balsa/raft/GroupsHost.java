@@ -157,9 +157,10 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         this.parts = parts;
         this.eachGroup = description.eachGroup;
         HostAndPort own = members.get(description.id);
-        settings.dataDirectory().ifPresent(RecreatedDirectory::setAsideHost);
+        settings.dataDirectory().ifPresent(path -> RecreatedDirectory.setAsideHost(path, settings.isSoleVoter()));
         settings.dataDirectory().ifPresent(HostDamage::requireSharedLog);
         NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(GroupLayout::logsOf));
+        data.directory().ifPresent(logs -> logs.setHost(settings.dataDirectory().orElseThrow()));
         settings.dataDirectory().ifPresent(path -> parts.keep("lock of the groups", DataDirectory.lockGroups(path)));
         NodeIdentity identity = data.identity(own.toString());
         NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofHost(description.id.value()));

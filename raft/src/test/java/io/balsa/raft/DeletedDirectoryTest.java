@@ -3,8 +3,12 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.LostFiles;
+import io.balsa.raft.storage.directory.StoppedHost;
+import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +16,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restarts members whose directories were deleted while they ran. */
 @Tag("slow")
@@ -88,6 +95,97 @@ class DeletedDirectoryTest extends GroupFixture {
                 .open();
         open.add(host);
         return host;
+    }
+
+    /** The ways to run a sole voter. A coordination node opens its directory as a group does. */
+    private enum Sole {
+        GROUP,
+        GROUP_ON_DISK,
+        GROUP_THAT_RESTORES_MEMBERS,
+        VOTER_WITH_WORKER,
+        HOST
+    }
+
+    /** In each case, the node is closed right afterwards, so it has saved no vote, mark or snapshot since. */
+    private enum Loss {
+        DIRECTORY,
+        CONTENT,
+        VOLUME
+    }
+
+    /** Starts a node, and commits a command. */
+    private AutoCloseable startSole(Sole kind, Members alone) throws Exception {
+        if (kind == Sole.HOST) {
+            RaftGroups host = openHost(alone);
+            get(host.create("a", List.of("n1"), Map.of()));
+            return host;
+        }
+        RaftGroup.Builder<Void> builder = alone.builder("n1", data);
+        if (kind == Sole.GROUP_THAT_RESTORES_MEMBERS) {
+            builder.followMemberList().restoreLostMembers();
+        } else if (kind == Sole.VOTER_WITH_WORKER) {
+            builder.worker("n2", members.addresses.get("n2"));
+        }
+        RaftGroup<?> group = kind == Sole.GROUP_ON_DISK
+                ? start(builder.diskState(WordStore::new))
+                : start(builder.state(Words::new));
+        get(group.propose(Words.command("tea=1")));
+        return group;
+    }
+
+    static Stream<Arguments> losses() {
+        return Stream.of(Sole.values())
+                .flatMap(kind -> Stream.of(Loss.values()).map(loss -> Arguments.of(kind, loss)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("losses")
+    void aSoleVoterIsRejectedUntilItsOperatorActs(Sole kind, Loss loss) throws Exception {
+        Members alone = new Members("n1");
+        Path directory = data.resolve("n1");
+        Path volume = data.resolve("volume");
+        AutoCloseable node = startSole(kind, alone);
+        // For the node, a volume that is unmounted looks like a directory that was moved and left an empty one.
+        Files.move(directory, volume);
+        if (loss != Loss.DIRECTORY) {
+            Files.createDirectories(directory);
+        }
+        if (loss != Loss.VOLUME) {
+            StoreDirectory.delete(volume);
+        }
+        node.close();
+
+        for (int start = 0; start < 2; start++) {
+            assertThatThrownBy(() -> startSole(kind, alone))
+                    .isInstanceOf(DataDirectoryException.class)
+                    .hasMessageContainingAll(directory + " was deleted or unmounted", "restore a backup");
+        }
+
+        try (StoppedNode stopped = StoppedNode.openNodeOrHost(directory, EncryptionKeys.NONE)) {
+            assertThat(StoppedHost.isHost(directory)).isEqualTo(kind == Sole.HOST);
+            stopped.discard();
+        }
+        if (loss != Loss.VOLUME) {
+            startSole(kind, alone);
+        } else if (kind == Sole.HOST) {
+            Files.move(volume, directory);
+            assertThat(openHost(alone).group("a", Words.class)).isPresent();
+        } else {
+            Files.move(volume, directory);
+            startSole(kind, alone);
+        }
+    }
+
+    @Test
+    void aNodeThatListsOnlyItselfButJoinsStartsEmpty() throws Exception {
+        Members alone = new Members("n1");
+        AutoCloseable node = startSole(Sole.GROUP, alone);
+        delete(data.resolve("n1"));
+        node.close();
+
+        RaftGroup<Words> joining = start(alone.builder("n1", data).join().state(Words::new));
+
+        assertThat(joining.status().voters()).isEmpty();
     }
 
     @ParameterizedTest

@@ -52,7 +52,7 @@ public final class NodeData {
                 settings.clusterId,
                 settings.id,
                 path.map(there -> parts.keep(
-                                "data directory", DataDirectory.openByName(there, settings.clusterId, settings.id))
+                                "data directory", DataDirectory.openByName(there, settings.clusterId, settings.id, settings.isSoleVoter()))
                         .useKeys(settings.encryption)),
                 settings.memory());
     }

@@ -158,6 +158,11 @@ public final class NodeSettings {
         return joining || !voters().containsKey(id);
     }
 
+    /** Whether the node, without data, would bootstrap a group and need no other's consent. */
+    public boolean isSoleVoter() {
+        return !onlyJoins() && voters().size() == 1;
+    }
+
     /**
      * Checks the settings, and parses the addresses of the members.
      *

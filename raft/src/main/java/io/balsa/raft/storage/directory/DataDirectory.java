@@ -38,7 +38,7 @@ import java.util.function.Function;
  *
  * <p>{@code node.properties} ({@link DirectoryIdentity}) is written last when a directory is formatted. If it exists, a missing log or
  * vote is an error and never a new node. If it is missing, the rest must be empty: it was left by an interrupted format, which is
- * repeated. {@link RecreatedDirectory} first empties a directory that was deleted while its node ran.
+ * repeated. {@link RecreatedDirectory} first empties or rejects a directory that was deleted while its node ran.
  */
 public final class DataDirectory implements MarkedDirectory, AutoCloseable {
     static final String LOG = "log";
@@ -54,10 +54,10 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
     /** Null until the keys are known. */
     private KeyRegister keyRegister;
 
-    private DataDirectory(Path directory, DirectoryLock lock) {
+    private DataDirectory(Path directory, NodeId nodeId, DirectoryLock lock) {
         this.directory = directory;
         this.lock = lock;
-        this.restartFiles = new RestartFiles(directory);
+        this.restartFiles = new RestartFiles(directory, nodeId);
     }
 
     /** The node that owns a directory. */
@@ -70,7 +70,9 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * @throws DataDirectoryException if it is in use, belongs to another node, is damaged, or can't be written
      */
     public static DataDirectory open(Path directory, String clusterId, NodeId nodeId) {
-        return open(directory, clusterId, nodeId, false, 0, DataDirectory::lockForStart);
+        // The members are unknown here. But under the same id, only a sole voter would get past its peers.
+        boolean mayBeAlone = RecreatedDirectory.wasLostBy(directory, nodeId);
+        return open(directory, clusterId, nodeId, false, 0, there -> lockForStart(there, mayBeAlone));
     }
 
     /** Like {@link #open}, for a tool. It rejects a directory that was recreated, and moves nothing in it. */
@@ -78,10 +80,10 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         return open(directory, clusterId, nodeId, false, 0, DirectoryLock::forNode);
     }
 
-    private static DirectoryLock lockForStart(Path directory) {
+    private static DirectoryLock lockForStart(Path directory, boolean mayBeAlone) {
         DirectoryLock lock = DirectoryLock.forNode(directory);
         try {
-            RecreatedDirectory.setAsideNode(directory);
+            RecreatedDirectory.setAsideNode(directory, mayBeAlone);
             return lock;
         } catch (RuntimeException failure) {
             DurableFiles.closeAfter(failure, lock::close);
@@ -113,7 +115,12 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * id.
      */
     public static DataDirectory openByName(Path directory, String clusterId, NodeId name) {
-        return open(directory, clusterId, name, true, 0, DataDirectory::lockForStart);
+        return openByName(directory, clusterId, name, false);
+    }
+
+    /** The same, but it rejects the directory of a sole voter that was deleted while that ran. */
+    public static DataDirectory openByName(Path directory, String clusterId, NodeId name, boolean isSoleVoter) {
+        return open(directory, clusterId, name, true, 0, there -> lockForStart(there, isSoleVoter));
     }
 
     private static DataDirectory open(
@@ -136,7 +143,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
         }
-        DataDirectory opened = new DataDirectory(directory, locking.apply(directory));
+        DataDirectory opened = new DataDirectory(directory, nodeId, locking.apply(directory));
         try {
             if (!Files.exists(DirectoryIdentity.fileIn(directory))) {
                 opened.format(clusterId, nodeId, promiseMillis);
@@ -470,6 +477,11 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      */
     public Optional<Path> checkFiles() {
         return restartFiles.check();
+    }
+
+    /** Names the directory of the host whose shared log this one holds, for {@link #checkFiles}. */
+    public void setHost(Path host) {
+        restartFiles.setRoot(host);
     }
 
     /** Tells the directory of a group which one holds its shared log, for {@link #checkFiles}. */

@@ -137,6 +137,16 @@ final class DirectoryFailures {
                 Reason.DAMAGED, "data directory " + directory + " is damaged: " + what, cause);
     }
 
+    static DataDirectoryException lostBySoleVoter(Path directory) {
+        return new DataDirectoryException(
+                Reason.DAMAGED,
+                "data directory " + directory + " was deleted or unmounted while its node ran, and the node knows no"
+                        + " other voter that has the data. It would start empty, and grant old fencing tokens again."
+                        + " Mount the volume, or move the directory's content away and restore a backup. To start"
+                        + " empty all the same, only move the content away. If the cluster has other voters, let the"
+                        + " node rejoin them: docs/troubleshooting.md#deleted-files");
+    }
+
     static DataDirectoryException otherLog(Path directory, String what) {
         return new DataDirectoryException(Reason.OTHER_LOG, "data directory " + directory + " " + what);
     }

@@ -1,13 +1,16 @@
 package io.balsa.raft.storage.directory;
 
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.storage.files.DurableFiles;
+import io.balsa.raft.storage.files.Syncer;
 import io.balsa.raft.storage.log.SegmentFiles;
 import io.balsa.raft.storage.metadata.PromiseFile;
 import io.balsa.raft.storage.snapshot.SnapshotFiles;
 import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +26,16 @@ import java.util.stream.Stream;
  * everything, while one with any of them is damaged. Whatever the node has written since is moved aside, because a
  * snapshot may be the last copy of the state. The format then draws a new store id, for which the peers reject the old
  * node id, as after any lost disk.
+ *
+ * <p>A sole voter has no such peers, and would bootstrap an empty cluster, so its start is rejected instead. It may
+ * never vote again, so each node that notices the loss leaves a file as evidence. Its identity can't serve for that,
+ * since it could vouch for the empty log of a second process.
  */
 public final class RecreatedDirectory {
     private static final Log LOG = Log.of(RecreatedDirectory.class);
+
+    /** The evidence, which has the id of the node. It means nothing beside a file that a start creates. */
+    static final String EVIDENCE = "was-lost";
 
     private static final List<String> CREATED_BY_START =
             List.of(PromiseFile.NAME, StateKind.FILE, DataDirectory.LOG + "/" + SegmentFiles.MARK);
@@ -42,21 +52,46 @@ public final class RecreatedDirectory {
                 && DirectoryIdentity.isMissingOrMarked(directory);
     }
 
-    /** Empties the locked directory of a node, if it was recreated. */
-    static void setAsideNode(Path directory) {
+    /** Leaves the evidence in a directory of a running node, unless that is missing, or has it already. */
+    static void recordLoss(Path directory, NodeId node) {
+        Path file = directory.resolve(EVIDENCE);
+        try {
+            if (Files.isDirectory(directory) && Files.notExists(file)) {
+                DurableFiles.replace(file, node.value().getBytes(StandardCharsets.UTF_8), Syncer.DISK);
+            }
+        } catch (IOException e) {
+            LOG.debug("can't write {}; the next check tries again", file, e);
+        }
+    }
+
+    /** Whether the directory has evidence that this node has lost it. */
+    static boolean wasLostBy(Path directory, NodeId node) {
+        try {
+            return Files.readString(directory.resolve(EVIDENCE)).equals(node.value());
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /**
+     * Empties the locked directory of a node, if it was recreated.
+     *
+     * @param mayBeAlone whether to reject such a directory instead, and change nothing
+     */
+    static void setAsideNode(Path directory, boolean mayBeAlone) {
         try {
             if (isLost(directory)) {
-                moveAside(directory, leftoversOfNode(directory));
+                moveAside(directory, leftoversOfNode(directory), mayBeAlone);
             }
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
         }
     }
 
-    /** Empties the directory of a host of many groups, if all of it was recreated. */
+    /** Like {@link #setAsideNode}, for the directory of a host of many groups, if all of it was recreated. */
     // The lock only keeps other processes out.
     @SuppressWarnings("try")
-    public static void setAsideHost(Path host) {
+    public static void setAsideHost(Path host, boolean mayBeAlone) {
         Path logs = GroupLayout.logsOf(host);
         try {
             if (leftoversOfHost(host).isEmpty()) {
@@ -64,7 +99,7 @@ public final class RecreatedDirectory {
             }
             DurableFiles.createDirectories(logs);
             try (DirectoryLock lock = DirectoryLock.forNode(logs)) {
-                moveAside(host, leftoversOfHost(host));
+                moveAside(host, leftoversOfHost(host), mayBeAlone);
             }
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(host, e);
@@ -128,9 +163,12 @@ public final class RecreatedDirectory {
     }
 
     /** The target is inside the directory, which may be a mount point. */
-    private static void moveAside(Path directory, List<Path> leftovers) throws IOException {
+    private static void moveAside(Path directory, List<Path> leftovers, boolean mayBeAlone) throws IOException {
         if (leftovers.isEmpty()) {
             return;
+        }
+        if (mayBeAlone) {
+            throw DirectoryFailures.lostBySoleVoter(directory);
         }
         Path aside = Stream.iterate(1, number -> number + 1)
                 .map(number -> directory.resolve("discarded-" + number))

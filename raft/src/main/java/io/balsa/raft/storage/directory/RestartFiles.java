@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.directory;
 
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.storage.files.DurableFiles;
@@ -20,7 +21,11 @@ final class RestartFiles {
     private static final Log LOG = Log.of(RestartFiles.class);
 
     private final Path directory;
+    private final NodeId node;
     private final StoreLoss store;
+    /** The directory that the user has named, which is the parent of a host's. It gets the evidence of a loss. */
+    private volatile Path root;
+
     private volatile Optional<LogStorage> log = Optional.empty();
     /** Empty if the entries are in a shared log, which its own directory checks. */
     private volatile Optional<NeededLogFiles> logFiles = Optional.empty();
@@ -32,8 +37,10 @@ final class RestartFiles {
     /** Guarded by this. */
     private boolean isClosed;
 
-    RestartFiles(Path directory) {
+    RestartFiles(Path directory, NodeId node) {
         this.directory = directory;
+        this.node = node;
+        this.root = directory;
         this.store = new StoreLoss(GroupLayout.storeOf(directory));
     }
 
@@ -44,6 +51,10 @@ final class RestartFiles {
 
     void setLogOwner(RestartFiles owner) {
         logOwner = owner;
+    }
+
+    void setRoot(Path host) {
+        root = host;
     }
 
     void watchSnapshots(FileSnapshotStorage opened) {
@@ -60,6 +71,7 @@ final class RestartFiles {
     Optional<Path> check() {
         store.update();
         recreateDirectories();
+        recordLoss();
         return logFiles.flatMap(NeededLogFiles::findLost)
                 .or(() -> Stream.of(
                                 DirectoryIdentity.fileIn(directory),
@@ -68,6 +80,20 @@ final class RestartFiles {
                         .filter(Files::notExists)
                         .findFirst())
                 .or(this::findLostState);
+    }
+
+    /** A replica needs no evidence, since the shared log knows its group. */
+    private void recordLoss() {
+        if (logFiles.isPresent() && RecreatedDirectory.isLost(directory)) {
+            if (isLogDeleted()) {
+                recreate(root);
+            }
+            synchronized (this) {
+                if (!isClosed) {
+                    RecreatedDirectory.recordLoss(root, node);
+                }
+            }
+        }
     }
 
     /** A log that was never compacted rebuilds the state by itself. */
@@ -122,6 +148,8 @@ final class RestartFiles {
 
     /** No directory is created after this, so the caller may delete them. */
     synchronized void close() {
+        // The node may be stopped before its next check.
+        recordLoss();
         isClosed = true;
     }
 }

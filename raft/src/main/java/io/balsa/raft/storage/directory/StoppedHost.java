@@ -14,7 +14,13 @@ public final class StoppedHost {
     public static boolean isHost(Path directory) {
         return StoppedNode.ownerOf(directory).isEmpty()
                 && (Files.exists(directory.resolve(DirectoryLock.FILE_OF_GROUPS))
-                        || DirectoryIdentity.peekIsOfGroups(GroupLayout.logsOf(directory)));
+                        || DirectoryIdentity.peekIsOfGroups(GroupLayout.logsOf(directory))
+                        || wasRejectedAsLost(directory));
+    }
+
+    private static boolean wasRejectedAsLost(Path host) {
+        return Files.exists(host.resolve(RecreatedDirectory.EVIDENCE))
+                && Files.exists(GroupLayout.logsOf(host).resolve(DirectoryLock.FILE));
     }
 
     /** The host whose shared log is in this directory. */

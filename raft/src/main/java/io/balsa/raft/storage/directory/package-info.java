@@ -32,6 +32,8 @@
  *     copy<td>{@code KnownPeers}
  * <tr><td>{@code known-peers-formats}<td>the newest command format that each other server knows<td>{@code KnownFormats}
  * <tr><td>{@code has-users}<td>nothing; it is there while a coordination cluster has users<td>{@code KnownRules}
+ * <tr><td>{@code was-lost}<td>the id of a running node that found the directory deleted or
+ *     unmounted<td>{@code RecreatedDirectory}
  * </table>
  */
 package io.balsa.raft.storage.directory;

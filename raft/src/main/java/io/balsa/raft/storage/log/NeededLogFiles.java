@@ -30,6 +30,9 @@ public final class NeededLogFiles implements AutoCloseable {
     /** Follows the directory if that is moved. Null without the platform's support, or once closed. Guarded by this. */
     private SecureDirectoryStream<Path> handle;
 
+    /** Whether the log was deleted when it was closed. Guarded by this. */
+    private boolean wasDeleted;
+
     /** @param key identifies a file that this process writes, since a copy in its place would lack the later writes */
     private record NeededFile(Path path, Optional<Object> key) {
         static NeededFile written(Path path) {
@@ -113,7 +116,7 @@ public final class NeededLogFiles implements AutoCloseable {
                 handle.getFileAttributeView(mark.path.getFileName(), BasicFileAttributeView.class)
                         .readAttributes();
             }
-            return false;
+            return wasDeleted;
         } catch (IOException e) {
             return e instanceof NoSuchFileException;
         }
@@ -129,6 +132,7 @@ public final class NeededLogFiles implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         if (handle != null) {
+            wasDeleted = isDeleted();
             handle.close();
             handle = null;
         }

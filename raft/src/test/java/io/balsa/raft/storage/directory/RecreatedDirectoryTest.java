@@ -27,6 +27,7 @@ import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -204,6 +205,67 @@ class RecreatedDirectoryTest {
         assertStartsAsLost();
     }
 
+    private void assertRejectsSoleVoter() throws IOException {
+        List<Path> written = filesIn(data);
+
+        assertThatThrownBy(() -> DataDirectory.openByName(data, "orders", N1, true))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("was deleted or unmounted");
+
+        assertThat(filesIn(data)).containsAll(written);
+    }
+
+    /** The node is not closed, as after a crash. */
+    @ParameterizedTest
+    @EnumSource
+    void aSoleVoterIsRejectedAfterOneCheck(Write write) throws IOException {
+        run();
+        StoreDirectory.delete(data);
+        directory.checkFiles();
+        write(write);
+
+        assertRejectsSoleVoter();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hard-state", "node.properties", "hard-state snapshots/"})
+    void soIsOneThatAnEarlierReleaseRecreated(String names) throws IOException {
+        run();
+        write(Write.SNAPSHOT);
+        close();
+        keepOnly(names);
+
+        assertRejectsSoleVoter();
+    }
+
+    @Test
+    void aSoleVoterStartsOnNewMountPointsAndWithItsFilesBack() throws IOException {
+        Files.createDirectories(data.resolve("log"));
+        Files.createDirectories(data.resolve("snapshots"));
+        DataDirectory.openByName(data, "orders", N1, true).close();
+        run();
+        Path moved = Files.move(data, temporary.resolve("moved"));
+        Files.createDirectory(data);
+        close();
+        Files.move(data.resolve("was-lost"), moved.resolve("was-lost"));
+        Files.move(moved, data, StandardCopyOption.REPLACE_EXISTING);
+
+        try (DataDirectory again = DataDirectory.openByName(data, "orders", N1, true)) {
+            assertThat(again.storeId()).isEqualTo(directory.storeId());
+        }
+    }
+
+    @Test
+    void aNodeThatAnApplicationAssemblesStartsOnlyUnderAnotherId() throws IOException {
+        run();
+        StoreDirectory.delete(data);
+        close();
+
+        assertThatThrownBy(() -> DataDirectory.open(data, "orders", N1))
+                .hasMessageContaining("was deleted or unmounted");
+        DataDirectory.open(data, "orders", NodeId.of("n4")).close();
+    }
+
     /** That release also put back the identity, and its failed start left a lock. */
     @ParameterizedTest
     @ValueSource(strings = {"hard-state", "hard-state lock", "node.properties", "node.properties hard-state lock"})
@@ -304,7 +366,7 @@ class RecreatedDirectoryTest {
         put("log/application.log", "notes.txt", "state/store/table", "logs/old.log", "group-a/state/store/table");
         List<Path> prepared = filesIn(data);
 
-        RecreatedDirectory.setAsideHost(data);
+        RecreatedDirectory.setAsideHost(data, false);
         open();
 
         assertThat(filesIn(data)).containsAll(prepared);
@@ -336,7 +398,7 @@ class RecreatedDirectoryTest {
         recreateHost();
         List<Path> written = filesIn(data);
 
-        RecreatedDirectory.setAsideHost(data);
+        RecreatedDirectory.setAsideHost(data, false);
 
         assertThat(filesIn(data))
                 .filteredOn(file -> !file.startsWith("discarded-1"))
@@ -352,7 +414,7 @@ class RecreatedDirectoryTest {
         recreateHost();
         put(file);
 
-        RecreatedDirectory.setAsideHost(data);
+        RecreatedDirectory.setAsideHost(data, false);
 
         assertThat(data.resolve("discarded-1")).doesNotExist();
     }
@@ -362,7 +424,7 @@ class RecreatedDirectoryTest {
         recreateHost();
         StoreDirectory.delete(data.resolve("logs/log"));
 
-        RecreatedDirectory.setAsideHost(data);
+        RecreatedDirectory.setAsideHost(data, false);
 
         assertThat(data.resolve("discarded-1")).doesNotExist();
     }

@@ -52,7 +52,7 @@ class RestartFilesTest {
 
     private void open(LogStorageKind kind) {
         data = temporary.resolve("data");
-        directory = DataDirectory.open(data, "orders", N1);
+        directory = DataDirectory.openByName(data, "orders", N1);
         log = directory.openLog(kind);
         snapshots = directory.openSnapshots();
     }

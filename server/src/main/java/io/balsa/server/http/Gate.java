@@ -247,12 +247,17 @@ final class Gate implements AutoCloseable {
         return causeOf(failure) instanceof ClientRefusedException refusal && refusal.tryAgain();
     }
 
+    /** A closed node opens no client for a user, so nothing was sent. Only the message tells this from a bug. */
+    private static boolean isOfClosedNode(Throwable cause) {
+        return cause instanceof IllegalStateException && String.valueOf(cause.getMessage()).matches("node .+ is closed");
+    }
+
     /** The answer to a request that has failed. */
     static Page pageOf(Call call, Throwable failure) {
         Throwable cause = causeOf(failure);
         if (cause instanceof ApiException error) {
             return error.page();
-        } else if (isTemporary(cause)) {
+        } else if (isTemporary(cause) || isOfClosedNode(cause)) {
             return Page.error(503, "unavailable", cause.getMessage());
         } else if (cause instanceof ClientRefusedException) {
             return Page.error(401, "unauthenticated", cause.getMessage());

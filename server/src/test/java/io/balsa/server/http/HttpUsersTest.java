@@ -192,6 +192,37 @@ class HttpUsersTest {
         }
     }
 
+    /** A node closes before its port, and the first request of a user opens a client. */
+    @Test
+    void aClosedNodeIsUnavailableAndOtherFailuresAreInternal(@TempDir Path directory) {
+        CoordinationNode closing = OneNode.builder().start();
+        Api.Served broken = new Api.Served("PUT", "/v1/broken", false, Inputs.NONE, (client, request) -> {
+            throw new IllegalStateException("the file is closed");
+        });
+        try (Monitoring own = Monitoring.open(
+                MonitoringConfig.of(List.of(new HostAndPort("127.0.0.1", 0)), Duration.ofSeconds(1)),
+                directory,
+                new Api(List.of(broken)),
+                Optional.empty())) {
+            // Each request gets a new user.
+            own.show(closing, new Users(closing::user, Duration.ZERO));
+            assertThat(statusOfPut(own, "/v1/broken")).isEqualTo("HTTP/1.1 500 Internal Server Error");
+
+            closing.close();
+
+            assertThat(statusOfPut(own, "/v1/broken")).isEqualTo("HTTP/1.1 503 Service Unavailable");
+        } finally {
+            closing.close();
+        }
+    }
+
+    private static String statusOfPut(Monitoring at, String path) {
+        try (RawConnection connection = RawConnection.to(at.addresses().get(0))) {
+            connection.send("PUT " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
+            return connection.line();
+        }
+    }
+
     /** It goes on while the node can't check the token. */
     @Test
     void aWatchEndsWhenItsTokenIsRevoked() {

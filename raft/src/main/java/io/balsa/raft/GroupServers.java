@@ -22,6 +22,7 @@ final class GroupServers implements MemberPoller.Servers {
     /** Close the result together with the client. */
     AutoCloseable add(RaftClient client) {
         clients.incrementAndGet();
+        Dispatcher.of(client).setOfGroup();
         Dispatcher.of(client).followMembers(this);
         return clients::decrementAndGet;
     }

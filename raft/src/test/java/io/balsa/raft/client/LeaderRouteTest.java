@@ -3,6 +3,7 @@ package io.balsa.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -209,5 +210,17 @@ class LeaderRouteTest {
                 .hasMessageContaining(
                         "follower:1 (is not the leader; it names n1, and its version of Balsa can't forward");
         assertThat(forwarded(follower)).isEmpty();
+    }
+
+    @Test
+    void theErrorOfAGroupsClientAdvisesNoUpgrade() {
+        Dispatcher.of(client).setOfGroup();
+        follows(new LeaderHint(LEADER, "leader:1"), APPLIED);
+        atHint.answers(new ClientResponse.Unavailable("connection refused"));
+        CompletableFuture<?> call = propose(1);
+        timer.advance(5_000);
+        assertThatThrownBy(call::join)
+                .hasMessageContaining("it names n1, and a group's members don't forward requests: make the leader")
+                .hasMessageNotContaining("upgrade");
     }
 }

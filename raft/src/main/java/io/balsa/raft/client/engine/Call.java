@@ -533,7 +533,7 @@ public abstract class Call<T> extends ChargedCall {
             return;
         }
         if (hint.isPresent() && endpoints.areAllRemote()) {
-            if (failures.mayForward(from, hint.get())) {
+            if (failures.mayForward(from, hint.get(), dispatcher.isOfGroup())) {
                 dispatcher.route().follow(from, hint.get(), this);
                 return;
             } else if (hint.get().canForward()) {

@@ -89,6 +89,9 @@ public final class Dispatcher {
 
     private volatile Optional<SharedState> sharedState = Optional.empty();
 
+    /** Whether the servers are members of an application's group, which forward in no version. */
+    private volatile boolean isOfGroup;
+
     /** Why calls fail; null while the client is open. */
     private volatile String whyClosed;
 
@@ -136,6 +139,15 @@ public final class Dispatcher {
     public void embedIn(String address, Optional<SharedState> state) {
         ownNode = new OwnNode(address);
         sharedState = state;
+    }
+
+    /** Tells a new client that its servers are members of an application's group. */
+    public void setOfGroup() {
+        isOfGroup = true;
+    }
+
+    boolean isOfGroup() {
+        return isOfGroup;
     }
 
     /** Lets a new client learn the members' addresses. Its connector must return a new service for each call. */

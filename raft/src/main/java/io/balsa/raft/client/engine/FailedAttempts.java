@@ -29,6 +29,8 @@ final class FailedAttempts {
     private static final String NOT_LEADER = "is not the leader";
     private static final String NO_FORWARDING =
             ", and its version of Balsa can't forward requests: upgrade it, or make the leader reachable";
+    private static final String NO_FORWARDING_IN_GROUP =
+            ", and a group's members don't forward requests: make the leader reachable";
 
     /** By server, in the order of their first failures. */
     private final Map<String, String> reasons = new LinkedHashMap<>();
@@ -57,13 +59,14 @@ final class FailedAttempts {
     }
 
     /** Counts the hint of a server that can forward, and returns whether the call may follow it at once. Notes if an older server is in the way. */
-    boolean mayForward(String server, LeaderHint hint) {
+    boolean mayForward(String server, LeaderHint hint, boolean isOfGroup) {
         if (hint.canForward()) {
             return redirectsThisRound++ < MAX_REDIRECTS_AT_ONCE;
         }
         String atLeader = reasons.get(hint.clientAddress());
         if (server.equals(hint.clientAddress()) || (atLeader != null && !atLeader.startsWith(NOT_LEADER))) {
-            reasons.computeIfPresent(server, (same, reason) -> reason + NO_FORWARDING);
+            String advice = isOfGroup ? NO_FORWARDING_IN_GROUP : NO_FORWARDING;
+            reasons.computeIfPresent(server, (same, reason) -> reason + advice);
         }
         return false;
     }

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a signal, {@code lock run} holds its lock until the processes that the command had have exited. */
 class LockRunStopIT {
     /** A program that cleans up after a signal, until the test creates the file {@code clean}. */
-    private static final String WORKER = """
+    private static final String WORKER =
+            """
             clean() { echo "cleaning after $1" >>log; until [ -e clean ]; do sleep 0.05; done; echo done >>log; exit; }
             trap 'clean TERM' TERM
             trap 'clean INT' INT
@@ -130,22 +131,25 @@ class LockRunStopIT {
     }
 
     /** Ctrl-C and systemd signal all processes at once. Here the shell is certainly gone before Balsa handles it. */
-    @Test
-    void aSignalThatEndsTheShellFirstLosesNoWorker() throws IOException {
-        try (JarProcess holder = lockRun("sh worker.sh; :")) {
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "INT"})
+    void aSignalToAllProcessesReachesTheWorkerOnce(String signal) throws IOException {
+        try (JarProcess holder = lockRun("trap 'exit 9' TERM INT; sh worker.sh & wait")) {
             ProcessHandle worker = awaitWorker(holder);
             ProcessHandle shell = worker.parent().orElseThrow();
             // Balsa scans the processes several times from one renewal to the next.
             awaitRenewal();
             awaitRenewal();
             holder.signal("STOP");
-            shell.destroy();
+            Host.run(List.of("sh", "-c", "kill -s " + signal + " " + shell.pid() + " " + worker.pid()));
             await().until(() -> !worker.parent().equals(Optional.of(shell)));
-            holder.signal("TERM");
+            holder.signal(signal);
             holder.signal("CONT");
-            awaitCleaning(holder);
+            awaitNote(holder);
             assertThat(isHeld()).isTrue();
-            assertThat(finishCleaning(holder).exitCode()).isEqualTo(143);
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(9);
+            // As a background job, the worker ignores SIGINT.
+            assertThat(log()).containsExactly("cleaning after TERM", "done");
         }
     }
 

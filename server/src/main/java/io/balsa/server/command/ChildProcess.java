@@ -39,6 +39,12 @@ final class ChildProcess {
     /** The forwarded signal that the survivors of the command have not got yet, or null. Guarded by this. */
     private Signals.Signal forSurvivors;
 
+    /**
+     * Whether that signal ended the command before it was forwarded, so that it was sent to all processes. A second one
+     * would abort the cleanup of many programs. Guarded by this.
+     */
+    private boolean hasReachedAll;
+
     private ChildProcess(Process process) {
         this.process = process;
     }
@@ -75,10 +81,13 @@ final class ChildProcess {
 
     /** Passes a signal on to the command. Its descendants get it only if they outlive the command. */
     synchronized void forward(Signals.Signal signal) {
+        boolean isFirst = stopping.isEmpty();
         stopping.addAll(tree());
         stopping.addAll(lastSeen);
+        List<ProcessHandle> command = running(List.of(process.toHandle()));
         forSurvivors = signal;
-        send(signal, List.of(process.toHandle()));
+        hasReachedAll = isFirst && command.isEmpty();
+        send(signal, command);
         notifyAll();
     }
 
@@ -87,7 +96,7 @@ final class ChildProcess {
             processes.forEach(ProcessHandle::destroy);
         } else if (!PlatformFiles.IS_WINDOWS) {
             // On Windows, Ctrl-C reaches all processes of the console, and nothing else sends SIGINT.
-            interrupt(running(processes));
+            interrupt(processes);
         }
     }
 
@@ -147,7 +156,9 @@ final class ChildProcess {
 
     /** A signal to the whole process group may end the command before this JVM has handled its own copy. */
     private synchronized void awaitSignalOfGroup() throws InterruptedException {
-        for (long polls = 0; polls < SIGNAL_POLLS && stopping.isEmpty() && !running(lastSeen).isEmpty(); polls++) {
+        for (long polls = 0;
+                polls < SIGNAL_POLLS && stopping.isEmpty() && !running(lastSeen).isEmpty();
+                polls++) {
             wait(POLL_MILLIS);
         }
     }
@@ -157,10 +168,13 @@ final class ChildProcess {
         if (forSurvivors != null) {
             stopping.addAll(tree());
             // A shell starts its background jobs with SIGINT ignored, so that signal would never stop them.
-            Map<Boolean, List<ProcessHandle>> needsTerm =
-                    running(stopping).stream().collect(Collectors.partitioningBy(ProcessStates::mayIgnoreInterrupt));
-            needsTerm.get(true).forEach(ProcessHandle::destroy);
-            send(forSurvivors, needsTerm.get(false));
+            boolean isInterrupt = forSurvivors.name().equals("INT");
+            Map<Boolean, List<ProcessHandle>> ignoring = running(stopping).stream()
+                    .collect(Collectors.partitioningBy(each -> isInterrupt && ProcessStates.mayIgnoreInterrupt(each)));
+            ignoring.get(true).forEach(ProcessHandle::destroy);
+            if (!hasReachedAll) {
+                send(forSurvivors, ignoring.get(false));
+            }
             forSurvivors = null;
         }
         return running(stopping);

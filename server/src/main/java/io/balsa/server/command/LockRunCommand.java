@@ -31,8 +31,7 @@ import picocli.CommandLine.Parameters;
                     + "BALSA_LOCK_TOKEN; pass it to the protected resource, which should reject a token lower than "
                     + "one it has seen. That also protects against a paused process, or one that outlives a balsa "
                     + "killed by SIGKILL.",
-            "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after "
-                    + "--kill-after.",
+            "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after " + "--kill-after.",
             "SIGINT and SIGTERM are forwarded to the command and, once it exits, to the descendants that it had "
                     + "(SIGTERM if they ignore SIGINT). The lock is held until all have exited. Daemons that detached "
                     + "earlier, or remain after a normal exit, keep running.",

@@ -36,12 +36,13 @@ public record Api(List<Route> routes, Set<String> essential) {
     public record Served(String method, String path, boolean mayWait, Inputs inputs, Resource resource)
             implements Route {}
 
-    /** Watches. Each also takes the parameter that puts the cluster's generation into the IDs of its events. */
+    /** Watches. Each also takes the parameters of {@link GenerationCheck} and {@link LeaderRequirement}. */
     public record Watched(String path, Inputs inputs, EventSource source) implements Route {
         static final String WITH_GENERATION = "withGeneration";
+        static final String REQUIRE_LEADER = "requireLeader";
 
         public Watched {
-            inputs = inputs.has(WITH_GENERATION) ? inputs : inputs.optional(WITH_GENERATION);
+            inputs = inputs.has(WITH_GENERATION) ? inputs : inputs.optional(WITH_GENERATION, REQUIRE_LEADER);
         }
 
         @Override

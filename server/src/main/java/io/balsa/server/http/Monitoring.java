@@ -130,6 +130,9 @@ public final class Monitoring implements AutoCloseable {
         EventSource source = (client, request, stream) -> {
             GenerationCheck.require(call, node.orElseThrow());
             boolean namesGeneration = request.isTrue(Api.Watched.WITH_GENERATION);
+            if (request.isTrue(Api.Watched.REQUIRE_LEADER)) {
+                LeaderRequirement.enforce(call, node.orElseThrow(), stream);
+            }
             EventStream resumable = GenerationCheck.withCursors(stream, node.orElseThrow(), namesGeneration);
             return route.source().watch(client, request, resumable);
         };

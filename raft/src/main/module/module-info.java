@@ -50,7 +50,9 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.client.engine to
             io.balsa.cap,
-            io.balsa.statemachine;
+            io.balsa.lock,
+            io.balsa.statemachine,
+            io.balsa.transaction;
     exports io.balsa.raft.files to
             io.balsa.discovery,
             io.balsa.lock,

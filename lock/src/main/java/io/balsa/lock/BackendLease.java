@@ -6,6 +6,7 @@ import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.Urgent;
@@ -48,6 +49,7 @@ final class BackendLease implements LockLease {
     private final LeasesByKey leases;
     private final Origin origin;
     private final List<Listener> listeners = new ArrayList<>();
+    private final DenialWarning denial = new DenialWarning(LOG);
     private final long beganNanos;
 
     private Holding holding;
@@ -497,6 +499,7 @@ final class BackendLease implements LockLease {
         }
         warnIfForgotten();
         beginRenewal(ttl, false).whenComplete((held, failure) -> {
+            denial.note("a lock can't be renewed, and will be lost", failure);
             if (failure != null) {
                 LOG.debug("lock '{}' could not be renewed yet: {}", key(), failure.getMessage());
             }
@@ -527,7 +530,9 @@ final class BackendLease implements LockLease {
             meter.lost();
             leases.lost(this);
             ended();
-            LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), reason);
+            boolean hasExpired = reason.equals(LAPSED) || reason.equals(BOND_ENDED);
+            String cause = hasExpired ? denial.cause().orElse(reason) : reason;
+            LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), cause);
         } catch (OutOfMemoryError | InternalError full) {
             FullHeap.outlast(full);
         }

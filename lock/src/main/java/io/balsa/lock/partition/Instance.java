@@ -12,6 +12,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.Urgent;
@@ -71,6 +72,7 @@ public final class Instance {
     final Host host;
     final Run.Counts counts = new Run.Counts();
 
+    private final DenialWarning denial = new DenialWarning(LOG);
     private final Session session;
     private final GroupKeys keys;
     private final String nonce;
@@ -518,6 +520,7 @@ public final class Instance {
         CompletableFuture<?> unused = sent.whenComplete((result, thrown) -> locked(() -> {
             isInFlight = false;
             Optional<Throwable> failure = Optional.ofNullable(thrown).map(Futures::unwrap);
+            denial.note("can't update the partitions '" + keys.name() + "'", thrown);
             if (failure.isEmpty()) {
                 retries = 0;
                 // A failed condition means that a change is on its way.
@@ -540,8 +543,8 @@ public final class Instance {
         if (failure instanceof StateFullException) {
             batch = Math.max(1, batch / 4);
         }
-        // The session logs its own outages.
-        if (session.state() == SessionState.CONNECTED && (retries == 0 || failure instanceof AccessDeniedException)) {
+        // The session logs its own outages, and a denial has a warning of its own.
+        if (session.state() == SessionState.CONNECTED && retries == 0 && !(failure instanceof AccessDeniedException)) {
             LOG.warn("can't update the partitions '{}', and will retry: {}", keys.name(), failure.getMessage());
         }
         pause(Long.MAX_VALUE, BACKOFF.delayNanos(retries++));

@@ -4,6 +4,7 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.transaction.TransactionClient;
 import io.balsa.statemachine.transaction.TransactionId;
@@ -41,6 +42,7 @@ public final class Finisher implements AutoCloseable {
     private final Timer timer;
     private final BooleanSupplier isWanted;
     private final Map<String, Throwable> unreachable = new ConcurrentSkipListMap<>();
+    private final Map<String, DenialWarning> denials = new ConcurrentSkipListMap<>();
 
     // Used by one look at a time.
     private final Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> listsInFlight =
@@ -112,6 +114,8 @@ public final class Finisher implements AutoCloseable {
     private CompletableFuture<Optional<UnfinishedTransactions>> listOf(Member member) {
         return member.participant().unfinished().handle((list, failure) -> {
             unreachable.compute(member.name(), (name, before) -> Futures.unwrap(failure));
+            denials.computeIfAbsent(member.name(), name -> new DenialWarning(LOG))
+                    .note("abandoned transactions of group '" + member.name() + "' can't be finished", failure);
             return Optional.ofNullable(list);
         });
     }

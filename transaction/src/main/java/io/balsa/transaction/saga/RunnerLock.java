@@ -1,5 +1,6 @@
 package io.balsa.transaction.saga;
 
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
@@ -26,6 +27,7 @@ final class RunnerLock {
     private final SagaTimer timer;
     private final Runnable onAcquired;
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+    private final DenialWarning denial = new DenialWarning(LOG);
     private volatile Optional<LockGrant> grant = Optional.empty();
 
     /**
@@ -82,6 +84,7 @@ final class RunnerLock {
             return; // released
         }
         Future<?> unused = session.locks().renewAsync(present.get().id(), ttl).whenComplete((renewed, failure) -> {
+            denial.note("the sagas of this process will stop, since their lock can't be renewed", failure);
             if (failure == null && renewed.isEmpty()) {
                 LOG.warn("the lock of the sagas of this process was lost; others may go on with them");
                 acquire();

@@ -6,6 +6,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.CommandWindow;
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.client.engine.Entrant;
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.logging.Log;
@@ -51,6 +52,7 @@ public final class ClusterSession {
     private final SessionLiveness liveness;
     private final CommandWindow window;
     private final Dependents dependents;
+    private final DenialWarning keepAliveDenial = new DenialWarning(LOG);
     private long aliveIndex;
     private long lastLargeResult;
     /** The highest acknowledgement in a keep-alive or an applied command. A command that is only sent may be rejected with its acknowledgement. */
@@ -138,10 +140,15 @@ public final class ClusterSession {
 
     /** Sends a command until it is applied or this session ends, even if the cluster rejects it at a limit. */
     public void insist(Operation operation) {
+        insist(operation, new DenialWarning(LOG));
+    }
+
+    private void insist(Operation operation, DenialWarning denial) {
         engine.loop().when(send(operation, Retry.UNTIL_RESPONSE), (outcome, failure) -> {
+            denial.note("a cleanup is retried until its session ends", failure);
             if (failure != null && !(failure instanceof InvalidRequestException) && !isOver()) {
                 // The rejection is stored under the old number, so it needs a new one.
-                engine.loop().schedule(INSIST_NANOS, () -> insist(operation));
+                engine.loop().schedule(INSIST_NANOS, () -> insist(operation, denial));
             }
         });
     }
@@ -228,6 +235,7 @@ public final class ClusterSession {
         loop.when(call, (applied, failure) -> {
             dependents.remove(untilEnd);
             cancelOverdue.run();
+            keepAliveDenial.note("the session can't be kept alive, and will be lost with its locks", failure);
             if (failure == null) {
                 keptAlive(applied, sentNanos);
             } else if (!Failures.isAnswered(failure)) {

@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.logging.WarningGrace;
@@ -59,6 +60,8 @@ public final class SessionSuccession {
     private String failure = UNDER_WAY;
     /** Whether the last attempt failed since the cluster refuses the user of this client. */
     private boolean isDenied;
+
+    private final DenialWarning denial = new DenialWarning(LOG);
     /** The time for the next log message that there is no first session yet. */
     private long nextReminderNanos;
 
@@ -287,6 +290,9 @@ public final class SessionSuccession {
         loop.follow(ready, (session, cause) -> {
             if (epoch != current) {
                 return;
+            }
+            if (wasOpen() && !closed) {
+                denial.note("no session can follow the lost one", cause);
             }
             if (cause == null) {
                 isDenied = false;

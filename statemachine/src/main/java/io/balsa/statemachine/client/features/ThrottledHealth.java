@@ -1,7 +1,9 @@
 package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.engine.DenialWarning;
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.session.ServiceHealth;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -15,6 +17,9 @@ import java.util.function.Function;
 
 /** Writes the latest status of a service instance, at most once in each interval. */
 public final class ThrottledHealth implements ServiceHealth, Dependents.Dependent {
+    private static final Log LOG = Log.of(ThrottledHealth.class);
+
+    private final DenialWarning denial = new DenialWarning(LOG);
     private final Loop loop;
     private final SessionRuntime runtime;
     private final Function<ServiceInstance, CompletableFuture<?>> register;
@@ -80,11 +85,12 @@ public final class ThrottledHealth implements ServiceHealth, Dependents.Dependen
         // The interval also follows a failure, so that an overloaded cluster does not get more requests.
         nextNanos = runtime.nanoTime() + intervalNanos;
         ServiceStatus writing = latest;
-        loop.when(register.apply(instance.withStatus(writing)), (index, failure) -> wrote(writing, failure == null));
+        loop.when(register.apply(instance.withStatus(writing)), (index, failure) -> wrote(writing, failure));
     }
 
-    private void wrote(ServiceStatus status, boolean isWritten) {
-        if (isWritten) {
+    private void wrote(ServiceStatus status, Throwable failure) {
+        denial.note("the health of an instance can't be reported", failure);
+        if (failure == null) {
             written = status;
         }
         writeWhenDue();

@@ -13,6 +13,7 @@ import io.balsa.statemachine.session.SessionState;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -139,8 +140,15 @@ final class ServiceRegisterCommand extends ClusterCommand {
 
     private void register(Session session, ServiceInstance instance) {
         long index = session.services().register(instance);
+        // Unlike --check, --meta accepts any text, and scripts rely on that.
+        Optional<String> warning = HealthCheckConfig.warningOf(instance);
+        warning.ifPresent(output::note);
         output.print(
-                new JsonObject().with("name", name).with("id", id).with("registrationIndex", index),
+                new JsonObject()
+                        .with("name", name)
+                        .with("id", id)
+                        .with("registrationIndex", index)
+                        .withPresent("warning", warning),
                 "registered at index " + index);
     }
 

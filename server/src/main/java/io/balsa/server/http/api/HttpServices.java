@@ -1,5 +1,6 @@
 package io.balsa.server.http.api;
 
+import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.Api.Served;
 import io.balsa.server.http.ApiException;
@@ -47,7 +48,9 @@ final class HttpServices {
                     .with("name", instance.name())
                     .with("id", instance.id())
                     .with("registrationIndex", index)
-                    .with("ttlMillis", ttl.toMillis()));
+                    .with("ttlMillis", ttl.toMillis())
+                    // A rejection would drop the running instances that earlier versions accepted.
+                    .withPresent("warning", HealthCheckConfig.warningOf(instance)));
         });
     }
 

@@ -7,6 +7,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -238,6 +239,35 @@ class LockRunIT {
         });
         cluster.cli("lock", "release", lease).succeeded();
         assertThat(isHeld("l")).isFalse();
+    }
+
+    /** The second run stands for a host whose clock is late, and which finds the job's own lock free again. */
+    @Test
+    void theCronRecipeRunsAShortJobOncePerPeriod() throws IOException {
+        String line = Repository.lines("docs/locks.md").stream()
+                .filter(each -> each.startsWith("0 * * * * "))
+                .findFirst()
+                .orElseThrow();
+        Path job = Files.writeString(directory.resolve("report"), "#!/bin/sh\necho ran >>runs\n");
+        assertThat(job.toFile().setExecutable(true)).isTrue();
+        String script = "jvm=\"$*\"; balsa() { $jvm \"$@\"; }; "
+                + line.substring("0 * * * * ".length()).replace("/opt/report", "./report");
+        List<Integer> exitCodes = new ArrayList<>();
+        for (int run = 0; run < 3; run++) {
+            if (run == 2) {
+                // The next period begins after the first lock has expired.
+                cluster.cli("lock", "release", lease("report-hour")).succeeded();
+            }
+            try (JarProcess host = JarProcess.start(
+                    directory,
+                    Map.of("BALSA_CLUSTER", cluster.addresses()),
+                    List.of("sh", "-c", script, "sh"),
+                    List.of())) {
+                exitCodes.add(host.awaitEnd().exitCode());
+            }
+        }
+        assertThat(exitCodes).containsExactly(0, 92, 0);
+        assertThat(Files.readAllLines(directory.resolve("runs"))).hasSize(2);
     }
 
     private JarProcess lockRun(String name, String ttl, String script) {

@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.logging.Log;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Warns once when the cluster denies background work for the client's credentials or permissions. No caller sees that
@@ -12,8 +13,8 @@ import java.util.Optional;
 public final class DenialWarning {
     private final Log log;
 
-    /** The latest denial since the work last succeeded, or null. Guarded by this. */
-    private String cause;
+    /** The latest denial since the work last succeeded, or null. */
+    private final AtomicReference<String> cause = new AtomicReference<>();
 
     public DenialWarning(Log log) {
         this.log = log;
@@ -25,22 +26,20 @@ public final class DenialWarning {
      * @param consequence what the application loses while the denial lasts
      * @param failure null if the attempt has succeeded
      */
-    public synchronized void note(String consequence, Throwable failure) {
+    public void note(String consequence, Throwable failure) {
         if (failure == null) {
-            cause = null;
-        } else if (Futures.unwrap(failure) instanceof AccessDeniedException denial) {
-            if (cause == null) {
-                log.warn(
-                        "{}: {}; restore the user's access, or restart the client with valid credentials",
-                        consequence,
-                        denial.getMessage());
-            }
-            cause = denial.getMessage();
+            cause.set(null);
+        } else if (Futures.unwrap(failure) instanceof AccessDeniedException denial
+                && cause.getAndSet(denial.getMessage()) == null) {
+            log.warn(
+                    "{}: {}; restore the user's access, or restart the client with valid credentials",
+                    consequence,
+                    denial.getMessage());
         }
     }
 
     /** Why the work is denied; empty if it was not denied since it last succeeded. */
-    public synchronized Optional<String> cause() {
-        return Optional.ofNullable(cause);
+    public Optional<String> cause() {
+        return Optional.ofNullable(cause.get());
     }
 }

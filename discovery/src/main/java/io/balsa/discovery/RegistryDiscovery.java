@@ -103,7 +103,6 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         return closedOr(what("register", instance.name(), instance.id()), () -> {
             if (instance.metadata().containsKey(HealthCheckConfig.METADATA_KEY)) {
                 require(Capability.ACTIVE_CHECKS);
-                HealthCheckConfig.warningOf(instance).ifPresent(warning -> LOG.warn("{}", warning));
             }
             return registrations.register(instance);
         });

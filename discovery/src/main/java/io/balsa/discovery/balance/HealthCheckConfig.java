@@ -72,23 +72,6 @@ public record HealthCheckConfig(Kind kind, Duration interval, Duration timeout, 
     }
 
     /**
-     * Why the cluster can't read the check that an instance requests, with the correct form. Such an instance is
-     * registered, but never checked.
-     *
-     * @return empty if the check is valid, or if the instance requests none
-     */
-    public static Optional<String> warningOf(ServiceInstance instance) {
-        try {
-            of(instance, DEFAULTS);
-            return Optional.empty();
-        } catch (IllegalArgumentException invalid) {
-            return Optional.of("'" + instance.name() + "/" + instance.id() + "' is never checked, since its metadata '"
-                    + METADATA_KEY + "' is invalid: " + invalid.getMessage()
-                    + "; use a check like 'tcp' or 'http path=/health interval=10s timeout=2s threshold=3'");
-        }
-    }
-
-    /**
      * Reads the section {@code health_check} of an application's configuration: {@code interval}, {@code timeout}, {@code threshold}
      * and {@code path}. A setting that is missing has its default.
      *

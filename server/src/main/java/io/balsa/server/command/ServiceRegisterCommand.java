@@ -6,6 +6,7 @@ import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonObject;
+import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.Session;
@@ -141,7 +142,7 @@ final class ServiceRegisterCommand extends ClusterCommand {
     private void register(Session session, ServiceInstance instance) {
         long index = session.services().register(instance);
         // Unlike --check, --meta accepts any text, and scripts rely on that.
-        Optional<String> warning = HealthCheckConfig.warningOf(instance);
+        Optional<String> warning = ServiceJson.warningOf(instance);
         warning.ifPresent(output::note);
         output.print(
                 new JsonObject()

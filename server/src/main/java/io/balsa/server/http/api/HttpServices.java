@@ -1,6 +1,5 @@
 package io.balsa.server.http.api;
 
-import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.Api.Served;
 import io.balsa.server.http.ApiException;
@@ -8,6 +7,7 @@ import io.balsa.server.http.ApiRequest;
 import io.balsa.server.http.Inputs;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.JsonObject;
+import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.StateClient;
@@ -50,7 +50,7 @@ final class HttpServices {
                     .with("registrationIndex", index)
                     .with("ttlMillis", ttl.toMillis())
                     // A rejection would drop the running instances that earlier versions accepted.
-                    .withPresent("warning", HealthCheckConfig.warningOf(instance)));
+                    .withPresent("warning", ServiceJson.warningOf(instance)));
         });
     }
 

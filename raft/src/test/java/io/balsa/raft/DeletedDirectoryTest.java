@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.DataDirectoryException;
-import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.LostFiles;
+import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.directory.StoppedHost;
 import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.raft.storage.store.StoreDirectory;
@@ -134,8 +134,7 @@ class DeletedDirectoryTest extends GroupFixture {
     }
 
     static Stream<Arguments> losses() {
-        return Stream.of(Sole.values())
-                .flatMap(kind -> Stream.of(Loss.values()).map(loss -> Arguments.of(kind, loss)));
+        return Stream.of(Sole.values()).flatMap(kind -> Stream.of(Loss.values()).map(loss -> Arguments.of(kind, loss)));
     }
 
     @ParameterizedTest

@@ -52,7 +52,9 @@ public final class NodeData {
                 settings.clusterId,
                 settings.id,
                 path.map(there -> parts.keep(
-                                "data directory", DataDirectory.openByName(there, settings.clusterId, settings.id, settings.isSoleVoter()))
+                                "data directory",
+                                DataDirectory.openByName(
+                                        there, settings.clusterId, settings.id, settings.isSoleVoter()))
                         .useKeys(settings.encryption)),
                 settings.memory());
     }

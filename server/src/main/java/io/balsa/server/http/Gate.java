@@ -249,7 +249,8 @@ final class Gate implements AutoCloseable {
 
     /** A closed node opens no client for a user, so nothing was sent. Only the message tells this from a bug. */
     private static boolean isOfClosedNode(Throwable cause) {
-        return cause instanceof IllegalStateException && String.valueOf(cause.getMessage()).matches("node .+ is closed");
+        return cause instanceof IllegalStateException
+                && String.valueOf(cause.getMessage()).matches("node .+ is closed");
     }
 
     /** The answer to a request that has failed. */

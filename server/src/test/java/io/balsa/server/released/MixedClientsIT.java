@@ -187,7 +187,8 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6", "6cdfc01b"})
+    @ValueSource(
+            strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6", "6cdfc01b"})
     @Tag("full")
     void aNewClientPipelinesWritesToOldServers(String commit) throws Exception {
         ReleasedServer released = ReleasedServer.of(commit);
@@ -211,7 +212,8 @@ class MixedClientsIT {
                 "3e736401",
                 "6494c31e",
                 "83ad7930",
-                "d329f2d6", "6cdfc01b"
+                "d329f2d6",
+                "6cdfc01b"
             })
     @Tag("full")
     void anOldClientFollowsTheHintOfANewFollower(String commit) {

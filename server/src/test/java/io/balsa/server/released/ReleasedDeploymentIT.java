@@ -45,7 +45,8 @@ class ReleasedDeploymentIT {
     static Stream<Arguments> builds() throws IOException {
         Stream.Builder<Arguments> builds = Stream.builder();
         for (Release release : Release.withKustomization()) {
-            List<String> all = List.copyOf(expectedOf(release).part("components").keySet());
+            List<String> all =
+                    List.copyOf(expectedOf(release).part("components").keySet());
             builds.add(Arguments.of(release, List.of())).add(Arguments.of(release, all));
             for (String component : all) {
                 if (component.equals(CERT_MANAGER)) {
@@ -96,8 +97,8 @@ class ReleasedDeploymentIT {
                 assertThat(built.split("(?m)^---$", -1))
                         .filteredOn(object -> object.contains("secretName: balsa-tls") && object.contains("volumes:"))
                         .hasSizeGreaterThanOrEqualTo(components.contains("backup") ? 2 : 1)
-                        .allSatisfy(workload -> assertThat(workload.lines().map(String::strip))
-                                .containsAll(added.strings("lines")));
+                        .allSatisfy(workload ->
+                                assertThat(workload.lines().map(String::strip)).containsAll(added.strings("lines")));
             }
         }
     }
@@ -133,7 +134,8 @@ class ReleasedDeploymentIT {
             ExpectedState expected = expectedOf(release);
             await().untilAsserted(() -> {
                 assertThat(ReleasedOperationsIT.healthParts(http)).containsAll(expected.strings("healthParts"));
-                assertThat(expected.stringsIfAny("metrics")).isSubsetOf(ReleasedOperationsIT.metricNames(http).toList());
+                assertThat(expected.stringsIfAny("metrics"))
+                        .isSubsetOf(ReleasedOperationsIT.metricNames(http).toList());
             });
         }
     }

@@ -58,8 +58,14 @@ class ReleasedProgramsTest {
             Set.of("3e736401/StoredHosts", "6494c31e/StoredStores", "6494c31e/StoredRestores");
 
     /** These take an empty directory instead. */
-    private static final Set<String> WITH_EMPTY_DIRECTORY =
-            Set.of("GrowingGroup", "ImportedStates", "DeletedFiles", "ForeignFiles", "TextPuts", "RecreatedMember", "LateModules");
+    private static final Set<String> WITH_EMPTY_DIRECTORY = Set.of(
+            "GrowingGroup",
+            "ImportedStates",
+            "DeletedFiles",
+            "ForeignFiles",
+            "TextPuts",
+            "RecreatedMember",
+            "LateModules");
 
     /** These delete open files. */
     private static final Set<String> ONLY_ON_LINUX = Set.of("DeletedFiles.java", "RecreatedMember.java");

@@ -132,7 +132,16 @@ class RollingUpgradeIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {FIRST_PREVIEW, "8b0d93f3", "66cdc909", "ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6", "6cdfc01b"
+            strings = {
+                FIRST_PREVIEW,
+                "8b0d93f3",
+                "66cdc909",
+                "ff76745f",
+                "3e736401",
+                "6494c31e",
+                "83ad7930",
+                "d329f2d6",
+                "6cdfc01b"
             })
     @Tag("full")
     void theLeaderIsUpdatedFirstAndGoesBackOnce(String commit) throws Exception {

@@ -33,7 +33,7 @@ final class TlsBoundedHandler extends SslHandler {
     @SuppressWarnings("FutureReturnValueIgnored")
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         super.channelRead(context, message);
-        if (actualReadableBytes() > MAX_BUFFERED_KIB << 10) {
+        if (actualReadableBytes() > (MAX_BUFFERED_KIB << 10)) {
             context.fireExceptionCaught(new TlsException(
                     "it sent more than " + MAX_BUFFERED_KIB + " KiB while its TLS handshake waited", null));
             // A close by a later handler would go on reading for seconds, since its alert waits for the step too.

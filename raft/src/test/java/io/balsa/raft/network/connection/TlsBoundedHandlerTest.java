@@ -54,7 +54,9 @@ class TlsBoundedHandlerTest {
         CertificateAuthority.Issued issued =
                 authority.issueForNode("n1", hosts, TestCertificates.YESTERDAY, TestCertificates.NEXT_YEAR);
         TlsContext tls = TlsContext.open(TlsOptions.of(
-                Files.writeString(folder.resolve("n1.pem"), issued.certificate() + authority.own().certificate()),
+                Files.writeString(
+                        folder.resolve("n1.pem"),
+                        issued.certificate() + authority.own().certificate()),
                 Files.writeString(folder.resolve("n1-key.pem"), issued.key()),
                 Files.writeString(folder.resolve("ca.pem"), authority.own().certificate())));
         server = new EmbeddedChannel(new TlsDetector(tls, onlyNodes, "", null, tlsWork::add), new Receiver());
@@ -79,7 +81,8 @@ class TlsBoundedHandlerTest {
     }
 
     private void exchange() {
-        while (!client.outboundMessages().isEmpty() || !server.outboundMessages().isEmpty()) {
+        while (!client.outboundMessages().isEmpty()
+                || !server.outboundMessages().isEmpty()) {
             pass(client, server);
             pass(server, client);
         }

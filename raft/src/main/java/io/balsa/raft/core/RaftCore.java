@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 public final class RaftCore {
     /**
      * Signs of life count for this long after a server's last message; see {@link #signOfLife}. That lets 1 MiB cross
-     * a link of 35 KB/s. It is also how long a leader whose links only trickle can block a majority with good ones.
+     * a link of 35 KB/s. A leader that gets no message through blocks a majority with good links for no longer.
      */
     public static final long MAX_FRAME_DELAY_MILLIS = 30_000;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Hosts of many groups in virtual time. Their links are so slow that one group's frames delay all the others. */
 @Tag("slow")
 class SimulatedSharedLinksTest {
-    private static final int GROUPS = 12;
+    private static final int GROUPS = 18;
     private static final long ONE_MEGABIT = 125_000;
     private static final String BUSY = "g0";
 
@@ -40,8 +40,7 @@ class SimulatedSharedLinksTest {
     private String neighbor(boolean isOnTheSameHost) {
         return leaders.keySet().stream()
                 .filter(group -> !group.equals(BUSY))
-                .filter(group ->
-                        isOnBusyHost(group) == isOnTheSameHost)
+                .filter(group -> isOnBusyHost(group) == isOnTheSameHost)
                 .findFirst()
                 .orElseThrow();
     }
@@ -120,9 +119,11 @@ class SimulatedSharedLinksTest {
         assertThat(hosts.hasReplaced(halted, leaders.get(halted))).isTrue();
     }
 
-    @Test
-    void sleepingGroupsLeaveAHostWhoseLinksOnlyTrickle() {
-        start(20_000);
+    /** The faster link is no trickle, but its frames hold back the host's heartbeats for as long. */
+    @ParameterizedTest
+    @CsvSource({"20000, 1", "40000, 2"})
+    void sleepingGroupsLeaveAHostThatGetsNoHeartbeatThrough(long bytesPerSecond, int bounds) {
+        start(bytesPerSecond);
         String idle = neighbor(true);
         leaders.keySet().stream()
                 .filter(group -> !group.equals(idle) && isOnBusyHost(group))
@@ -130,7 +131,7 @@ class SimulatedSharedLinksTest {
 
         hosts.pass(RaftCore.MAX_FRAME_DELAY_MILLIS - 1_000);
         assertThat(hosts.silentMillis(idle)).isGreaterThan(RaftCore.MAX_FRAME_DELAY_MILLIS - 1_000);
-        hosts.pass(RaftCore.MAX_FRAME_DELAY_MILLIS + 5_000);
+        hosts.pass((bounds - 1) * RaftCore.MAX_FRAME_DELAY_MILLIS + 5_000);
 
         assertThat(hosts.hasReplaced(idle, leaders.get(idle))).isTrue();
     }

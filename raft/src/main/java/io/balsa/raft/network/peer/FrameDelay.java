@@ -1,5 +1,6 @@
 package io.balsa.raft.network.peer;
 
+import io.balsa.raft.core.RaftCore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,11 +14,21 @@ public final class FrameDelay {
     /** This is half of the default heartbeat interval, since a sign of life takes another round trip. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** A link is a trickle once it has been busy for this long without carrying {@link #MIN_BYTES}. */
+    private static final long TRICKLE_NANOS = TimeUnit.MILLISECONDS.toNanos(RaftCore.MAX_FRAME_DELAY_MILLIS);
+
+    private static final long MIN_BYTES = 1 << 20;
+
     private boolean wasInsideFrame;
     private long readNanos;
 
     /** The time inside frames since the last report, less the time between frames. It is never negative. */
     private long waitedNanos;
+
+    /** The same since the link was last idle or had carried {@link #MIN_BYTES}, and the bytes since then. */
+    private long busyNanos;
+
+    private long busyBytes;
 
     /**
      * Notes that bytes have arrived.
@@ -25,10 +36,15 @@ public final class FrameDelay {
      * @param isInsideFrame whether they have left a frame incomplete
      * @return whether to report slow frames now, which is at most every 50 ms
      */
-    public boolean read(boolean isInsideFrame, long nowNanos) {
-        waitedNanos = wasInsideFrame
-                ? waitedNanos + nowNanos - readNanos
-                : waitedNanos - Math.min(waitedNanos, Math.max(0, nowNanos - readNanos));
+    public boolean read(long bytes, boolean isInsideFrame, long nowNanos) {
+        long changeNanos = wasInsideFrame ? nowNanos - readNanos : -Math.max(0, nowNanos - readNanos);
+        waitedNanos = Math.max(0, waitedNanos + changeNanos);
+        busyNanos = Math.min(2 * TRICKLE_NANOS, busyNanos + changeNanos);
+        busyBytes += bytes;
+        if (busyNanos <= 0 || busyBytes >= MIN_BYTES) {
+            busyNanos = 0;
+            busyBytes = 0;
+        }
         wasInsideFrame = isInsideFrame;
         readNanos = nowNanos;
         if (waitedNanos < SLOW_NANOS) {
@@ -36,5 +52,13 @@ public final class FrameDelay {
         }
         waitedNanos = 0;
         return true;
+    }
+
+    /**
+     * Whether the link is too slow for signs of life. A leader that gets each message through just in time would
+     * otherwise keep its role for ever, although the other servers may have good links.
+     */
+    public boolean isTrickle() {
+        return busyNanos >= TRICKLE_NANOS;
     }
 }

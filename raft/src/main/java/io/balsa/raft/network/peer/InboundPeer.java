@@ -53,8 +53,8 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
     private final FrameDelay delay = new FrameDelay();
     private FrameDecoder frames;
 
-    /** Whether the current read has brought bytes, and whether it has completed a frame. */
-    private boolean hasBytes;
+    /** The bytes that the current read has brought, and whether it has completed a frame. */
+    private long readBytes;
 
     private boolean hasFrame;
 
@@ -76,9 +76,9 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
         // In front of TLS, which passes on nothing until a record of up to 16 KiB is complete.
         context.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
-            public void channelRead(ChannelHandlerContext first, Object bytes) {
-                hasBytes = true;
-                first.fireChannelRead(bytes);
+            public void channelRead(ChannelHandlerContext first, Object message) {
+                readBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+                first.fireChannelRead(message);
             }
         });
     }
@@ -106,12 +106,14 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
         if (hasFrame) {
             lastReadNanos = now;
         }
-        if (hasBytes && delay.read(!hasFrame || frames.isInsideFrame(), now)) {
+        if (readBytes > 0 && delay.read(readBytes, !hasFrame || frames.isInsideFrame(), now)) {
             // The peer's keep-alive waits behind its frames, and without a response it would close this connection.
-            reply(context, SLOW_FRAMES_REPLY);
-            receiver.onSlowFrames();
+            reply(context, delay.isTrickle() ? KEEP_ALIVE_REPLY : SLOW_FRAMES_REPLY);
+            if (!delay.isTrickle()) {
+                receiver.onSlowFrames();
+            }
         }
-        hasBytes = false;
+        readBytes = 0;
         hasFrame = false;
         context.fireChannelReadComplete();
     }

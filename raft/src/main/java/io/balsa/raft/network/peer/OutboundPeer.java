@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,6 +27,8 @@ final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
     /** With several keep-alives in each timeout, the connection survives if a pause of one server delays some of them. */
     private static final int KEEP_ALIVES_PER_TIMEOUT = 4;
 
+    private static final long MEMBER_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final PeerConnections all;
     private final PeerConnection connection;
     private final long connectedNanos = System.nanoTime();
@@ -33,6 +36,9 @@ final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Whether slow frames of the peer have arrived since its last sign of life. */
     private boolean awaitsSignOfLife;
+
+    /** When Raft's messages last began to go before member messages; empty right after those have gone first. */
+    private OptionalLong raftFirstNanos = OptionalLong.empty();
 
     OutboundPeer(PeerConnections all, PeerConnection connection) {
         this.all = all;
@@ -84,10 +90,25 @@ final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (context.channel().isWritable()) {
+            if (takeMembersTurn()) {
+                all.memberMessages().writable(connection.peer());
+            }
             connection.outbox().drain();
             all.memberMessages().writable(connection.peer());
         }
         context.fireChannelWritabilityChanged();
+    }
+
+    /**
+     * Lets member messages go first once a second, but never twice in a row. A long catch-up fills the connection at
+     * each chance, and would otherwise hold back health reports, and the heartbeats that keep idle groups asleep.
+     */
+    private boolean takeMembersTurn() {
+        long now = System.nanoTime();
+        long since = raftFirstNanos.orElse(now);
+        boolean isTurn = now - since >= MEMBER_TURN_NANOS;
+        raftFirstNanos = isTurn ? OptionalLong.empty() : OptionalLong.of(since);
+        return isTurn;
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.balsa.raft.network.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,11 +25,27 @@ class FrameDelayTest {
         // The origin of a clock is arbitrary.
         long startMillis = -5_000;
         for (long millis = startMillis; millis <= startMillis + 10_000; millis += insideMillis + betweenMillis) {
-            reports += delay.read(insideMillis > 0, TimeUnit.MILLISECONDS.toNanos(millis)) ? 1 : 0;
+            reports += delay.read(1_448, insideMillis > 0, TimeUnit.MILLISECONDS.toNanos(millis)) ? 1 : 0;
             if (betweenMillis > 0) {
-                reports += delay.read(false, TimeUnit.MILLISECONDS.toNanos(millis + insideMillis)) ? 1 : 0;
+                reports += delay.read(1_448, false, TimeUnit.MILLISECONDS.toNanos(millis + insideMillis)) ? 1 : 0;
             }
         }
         assertThat(reports).as(link).isBetween(expectedReports * 9 / 10, expectedReports);
+    }
+
+    @Test
+    void aTrickleEndsWhenTheLinkHasBeenIdleOrFast() {
+        for (boolean isIdle : List.of(true, false)) {
+            FrameDelay delay = new FrameDelay();
+            for (int second = 0; second <= 30; second++) {
+                assertThat(delay.isTrickle()).isFalse();
+                delay.read(30_000, second < 30, TimeUnit.SECONDS.toNanos(second));
+            }
+            assertThat(delay.isTrickle()).isTrue();
+
+            delay.read(isIdle ? 50 : 200_000, true, TimeUnit.SECONDS.toNanos(isIdle ? 31 : 30));
+
+            assertThat(delay.isTrickle()).isFalse();
+        }
     }
 }

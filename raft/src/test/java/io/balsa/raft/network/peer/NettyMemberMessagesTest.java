@@ -8,13 +8,18 @@ import com.google.protobuf.ByteString;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.RawConnection;
+import io.balsa.raft.network.client.FaultyProxy;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.proto.PeerFrame;
 import io.balsa.testrules.TestTimeouts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -85,6 +91,37 @@ class NettyMemberMessagesTest {
             b.close();
             await().until(() -> atA.connections.equals(List.of("+b", "-b")));
             assertThat(a.memberMessages().send("maps", B, new byte[1])).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aBacklogOfEntriesDoesNotStarveThem() throws IOException {
+        int backlog = 28;
+        RecordingReceiver ofRaft = new RecordingReceiver();
+        Heard atA = new Heard();
+        Heard atB = new Heard();
+        try (NettyTransport a = transport(A);
+                NettyTransport b = transport(B)) {
+            a.memberMessages().receive("maps", atA);
+            b.memberMessages().receive("maps", atB);
+            a.start(new RecordingReceiver());
+            b.start(ofRaft);
+            try (FaultyProxy link = new FaultyProxy(ANY_PORT, b.port())) {
+                link.limitTo(2_000_000);
+                a.setPeer(B, link.address());
+                await().until(() -> atA.connections.equals(List.of("+b")));
+                List<LogEntry> entries = List.of(new LogEntry(1, 1, EntryType.COMMAND, 0, new byte[1_000_000]));
+                for (int i = 0; i < backlog; i++) {
+                    a.send(new Message.AppendEntries(A, B, 1, 0, 0, entries, 0, 0, 0));
+                }
+                await().until(() -> !ofRaft.messages.isEmpty());
+
+                a.memberMessages().send("maps", B, new byte[1]);
+
+                await().until(() -> !atB.messages.isEmpty());
+                assertThat(ofRaft.messages).hasSizeLessThan(backlog);
+            }
         }
     }
 

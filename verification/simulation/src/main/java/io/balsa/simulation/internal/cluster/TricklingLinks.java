@@ -99,15 +99,15 @@ public final class TricklingLinks {
                     servers.carry(from, to, frames.remove().delivery());
                 }
                 boolean isInsideFrame = frameEnd != sentBytes;
-                servers.carry(from, to, () -> servers.onProcess(to, () -> read(isInsideFrame)));
+                servers.carry(from, to, () -> servers.onProcess(to, () -> read(bytes, isInsideFrame)));
                 if (!frames.isEmpty()) {
                     sendSegment();
                 }
             });
         }
 
-        private void read(boolean isInsideFrame) {
-            if (delay.read(isInsideFrame, world.nowNanos())) {
+        private void read(long bytes, boolean isInsideFrame) {
+            if (delay.read(bytes, isInsideFrame, world.nowNanos()) && !delay.isTrickle()) {
                 awaitsSignOfLife = true;
                 if (isLimited(to, from)) {
                     links.get(List.of(to, from)).respond();

@@ -173,15 +173,38 @@ class SimulatedSlowFramesTest {
         return millisUntil(this::isReplaced, "it was not replaced");
     }
 
+    private void writeSteadily(int bytes) {
+        CompletableFuture<?> unused = leader.submit(new ClientRequest.Propose(new byte[bytes]))
+                .thenAccept(response -> {
+                    if (response instanceof ClientResponse.Applied) {
+                        group.world.after(MILLI, () -> writeSteadily(bytes));
+                    }
+                });
+    }
+
     @Test
-    void aLeaderWhoseLinksOnlyTrickleIsReplacedAfterTheBound() {
+    void aLinkThatIsBusyForMinutesAboveTheMinimumRateCausesNoElection() {
+        start(1, 3, 25);
+        limitLinksOf(leader, 40_000);
+        writeSteadily(200_000);
+
+        group.pass(4 * RaftCore.MAX_FRAME_DELAY_MILLIS);
+
+        assertThat(group.cluster.nodes()).allMatch(this::follows);
+        assertThat(group.cluster.ledger().committedEntries()).isGreaterThan(20);
+    }
+
+    /** In all rows but the first, each message arrives within the bound. */
+    @ParameterizedTest
+    @CsvSource({"10000, 1000000", "10000, 150000", "25000, 200000"})
+    void aLeaderWhoseLinksOnlyTrickleIsReplacedAfterTheBound(long bytesPerSecond, int commandBytes) {
         start(1, 3, 5);
-        limitLinksOf(leader, 10_000);
-        submit(leader, LARGE);
+        limitLinksOf(leader, bytesPerSecond);
+        writeSteadily(commandBytes);
 
         long millis = millisUntil(this::isReplaced, "it was not replaced");
 
-        assertThat(millis - RaftCore.MAX_FRAME_DELAY_MILLIS).isBetween(0L, 4 * TIMEOUT_MILLIS);
+        assertThat(millis - RaftCore.MAX_FRAME_DELAY_MILLIS).isBetween(0L, 6 * TIMEOUT_MILLIS);
         CompletableFuture<ClientResponse> put = group.cluster.nodes().stream()
                 .filter(node -> node != leader && node.status().orElseThrow().role() == Role.LEADER)
                 .findFirst()

@@ -84,7 +84,8 @@ class LockRunStopIT {
                 Arguments.of("sh worker.sh & wait", "TERM", "TERM", 143),
                 Arguments.of("trap 'exit 0' TERM; sh worker.sh & wait", "TERM", "TERM", 0),
                 Arguments.of("trap 'exit 9' INT; sh worker.sh & wait", "INT", "TERM", 9),
-                Arguments.of(acceptingInterrupts, "INT", "INT", 9));
+                Arguments.of(acceptingInterrupts, "INT", "INT", 9),
+                Arguments.of(acceptingInterrupts.replace("sh worker", "setsid sh worker"), "INT", "TERM", 9));
     }
 
     @ParameterizedTest
@@ -115,6 +116,24 @@ class LockRunStopIT {
             assertThat(isHeld()).isTrue();
             assertThat(finishCleaning(holder).exitCode()).isEqualTo(143);
             assertThat(log()).endsWith("done");
+        }
+    }
+
+    @Test
+    void aProgramThatACleanupStartsGetsNoSignal() throws IOException {
+        Files.writeString(
+                directory.resolve("parent.sh"),
+                "trap 'trap : TERM; sh worker.sh; exit' TERM; echo up; sleep 600 & wait");
+        String job = "trap 'kill $!; until [ -e end ]; do sleep 0.05; done; exit' TERM; sh parent.sh & wait";
+        try (JarProcess holder = lockRun(job)) {
+            holder.awaitLine("up"::equals);
+            holder.signal("TERM");
+            ProcessHandle worker = awaitWorker(holder);
+            Files.createFile(directory.resolve("end"));
+            awaitNote(holder);
+            assertThat(holder.err()).contains(Long.toString(worker.pid()));
+            assertThat(log()).isEmpty();
+            assertThat(isHeld()).isTrue();
         }
     }
 

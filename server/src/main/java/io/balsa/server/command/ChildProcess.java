@@ -36,6 +36,9 @@ final class ChildProcess {
     /** The processes that the command had when it was told to stop; empty until then. Guarded by this. */
     private final Set<ProcessHandle> stopping = new LinkedHashSet<>();
 
+    /** Those of them that it had at the last signal. Later ones may be their cleanup, and get none. Guarded by this. */
+    private List<ProcessHandle> addressed = List.of();
+
     /** The forwarded signal that the survivors of the command have not got yet, or null. Guarded by this. */
     private Signals.Signal forSurvivors;
 
@@ -84,6 +87,7 @@ final class ChildProcess {
         boolean isFirst = stopping.isEmpty();
         stopping.addAll(tree());
         stopping.addAll(lastSeen);
+        addressed = List.copyOf(stopping);
         List<ProcessHandle> command = running(List.of(process.toHandle()));
         forSurvivors = signal;
         hasReachedAll = isFirst && command.isEmpty();
@@ -167,17 +171,24 @@ final class ChildProcess {
     private synchronized List<ProcessHandle> signalSurvivors() {
         if (forSurvivors != null) {
             stopping.addAll(tree());
-            // A shell starts its background jobs with SIGINT ignored, so that signal would never stop them.
-            boolean isInterrupt = forSurvivors.name().equals("INT");
-            Map<Boolean, List<ProcessHandle>> ignoring = running(stopping).stream()
-                    .collect(Collectors.partitioningBy(each -> isInterrupt && ProcessStates.mayIgnoreInterrupt(each)));
-            ignoring.get(true).forEach(ProcessHandle::destroy);
+            Map<Boolean, List<ProcessHandle>> byNeed =
+                    running(addressed).stream().collect(Collectors.partitioningBy(this::needsTerm));
+            byNeed.get(true).forEach(ProcessHandle::destroy);
             if (!hasReachedAll) {
-                send(forSurvivors, ignoring.get(false));
+                send(forSurvivors, byNeed.get(false));
             }
             forSurvivors = null;
         }
         return running(stopping);
+    }
+
+    /**
+     * Whether the forwarded signal would never stop a survivor. A shell starts its background jobs with SIGINT ignored,
+     * and neither Ctrl-C nor a signal to this process group reaches another group.
+     */
+    private synchronized boolean needsTerm(ProcessHandle survivor) {
+        return ProcessStates.isInAnotherGroup(survivor)
+                || (forSurvivors.name().equals("INT") && ProcessStates.mayIgnoreInterrupt(survivor));
     }
 
     /**
@@ -220,7 +231,8 @@ final class ChildProcess {
         roots.addAll(running(stopping));
         Set<ProcessHandle> tree = new LinkedHashSet<>();
         for (ProcessHandle root : roots) {
-            if (tree.add(root)) {
+            // The id of a process that has exited may belong to another one by now.
+            if (tree.add(root) && root.isAlive()) {
                 root.descendants().forEach(tree::add);
             }
         }

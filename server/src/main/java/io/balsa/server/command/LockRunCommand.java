@@ -31,10 +31,11 @@ import picocli.CommandLine.Parameters;
                     + "BALSA_LOCK_TOKEN; pass it to the protected resource, which should reject a token lower than "
                     + "one it has seen. That also protects against a paused process, or one that outlives a balsa "
                     + "killed by SIGKILL.",
-            "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after " + "--kill-after.",
+            "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after --kill-after.",
             "SIGINT and SIGTERM are forwarded to the command and, once it exits, to the descendants that it had "
-                    + "(SIGTERM if they ignore SIGINT). The lock is held until all have exited. Daemons that detached "
-                    + "earlier, or remain after a normal exit, keep running.",
+                    + "(SIGTERM if they ignore SIGINT or left the process group). The lock is held until all have "
+                    + "exited, but a signal to the whole group can miss one that is under 500 ms old. Daemons that "
+                    + "detached earlier, or remain after a normal exit, keep running.",
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
         })
 final class LockRunCommand extends ClusterCommand {

@@ -26,6 +26,14 @@ final class ProcessStates {
                 .orElse(!PlatformFiles.IS_WINDOWS);
     }
 
+    /** Whether a process has left the process group of this one. False if the system does not tell. */
+    static boolean isInAnotherGroup(ProcessHandle process) {
+        Optional<String> own = field(ProcessHandle.current().pid(), "NSpgid:");
+        return field(process.pid(), "NSpgid:")
+                .filter(group -> !own.equals(Optional.of(group)))
+                .isPresent();
+    }
+
     private static Optional<String> field(long pid, String name) {
         try {
             // The file has the name of the program, which may have any bytes.

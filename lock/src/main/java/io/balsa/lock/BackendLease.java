@@ -499,7 +499,7 @@ final class BackendLease implements LockLease {
         }
         warnIfForgotten();
         beginRenewal(ttl, false).whenComplete((held, failure) -> {
-            denial.note("a lock can't be renewed, and will be lost", failure);
+            denial.note("lock '" + key() + "' can't be renewed, and will be lost", failure);
             if (failure != null) {
                 LOG.debug("lock '{}' could not be renewed yet: {}", key(), failure.getMessage());
             }

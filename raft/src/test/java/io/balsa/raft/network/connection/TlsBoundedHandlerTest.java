@@ -90,7 +90,7 @@ class TlsBoundedHandlerTest {
 
     private void pass(EmbeddedChannel from, EmbeddedChannel to) {
         for (ByteBuf bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
-            sentBytes += from == client ? bytes.readableBytes() : 0;
+            sentBytes += from.equals(client) ? bytes.readableBytes() : 0;
             to.writeInbound(bytes);
         }
     }

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
  * capacity to spare is idle between frames. A slow one keeps its receiver waiting inside a frame most of the time,
  * whether that is one large frame or a queue of smaller ones.
  *
- * <p>It has no timer, so a link that carries no bytes is never slow. Public for the simulator. Not thread-safe.
+ * <p>Public for the simulator. Not thread-safe.
  */
 public final class FrameDelay {
     /** This is half of the default heartbeat interval, since a sign of life takes another round trip. */
-    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    public static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A link is a trickle once it has been busy for this long without carrying {@link #MIN_BYTES}. */
     private static final long TRICKLE_NANOS = TimeUnit.MILLISECONDS.toNanos(RaftCore.MAX_FRAME_DELAY_MILLIS);
@@ -52,6 +52,19 @@ public final class FrameDelay {
         }
         waitedNanos = 0;
         return true;
+    }
+
+    /** Whether a frame is incomplete. The owner then calls {@link #waited} after {@link #SLOW_NANOS}. */
+    public boolean isInsideFrame() {
+        return wasInsideFrame;
+    }
+
+    /**
+     * Like {@link #read}, without bytes. After a loss, TCP may stall inside a frame for longer than an election
+     * timeout. The connection's idle timeout bounds that.
+     */
+    public boolean waited(long nowNanos) {
+        return read(0, wasInsideFrame, nowNanos);
     }
 
     /**

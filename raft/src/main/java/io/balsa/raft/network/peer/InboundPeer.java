@@ -14,6 +14,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /** The last handler of a connection that a peer opened to this server. It receives the messages of that peer, for all groups. */
 // The handlers of the connection notice when a write or a close fails.
@@ -52,6 +53,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
     // Used on the event loop only.
     private final FrameDelay delay = new FrameDelay();
     private FrameDecoder frames;
+    private boolean isCheckScheduled;
 
     /** The bytes that the current read has brought, and whether it has completed a frame. */
     private long readBytes;
@@ -106,16 +108,34 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
         if (hasFrame) {
             lastReadNanos = now;
         }
-        if (readBytes > 0 && delay.read(readBytes, !hasFrame || frames.isInsideFrame(), now)) {
+        if (readBytes > 0) {
+            watch(context, delay.read(readBytes, !hasFrame || frames.isInsideFrame(), now));
+        }
+        readBytes = 0;
+        hasFrame = false;
+        context.fireChannelReadComplete();
+    }
+
+    /** Reports slow frames, and checks again while one is incomplete. */
+    private void watch(ChannelHandlerContext context, boolean isSlow) {
+        if (isSlow) {
             // The peer's keep-alive waits behind its frames, and without a response it would close this connection.
             reply(context, delay.isTrickle() ? KEEP_ALIVE_REPLY : SLOW_FRAMES_REPLY);
             if (!delay.isTrickle()) {
                 receiver.onSlowFrames();
             }
         }
-        readBytes = 0;
-        hasFrame = false;
-        context.fireChannelReadComplete();
+        if (delay.isInsideFrame() && !isCheckScheduled) {
+            isCheckScheduled = true;
+            context.executor().schedule(() -> check(context), FrameDelay.SLOW_NANOS, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void check(ChannelHandlerContext context) {
+        isCheckScheduled = false;
+        if (context.channel().isActive()) {
+            watch(context, delay.waited(System.nanoTime()));
+        }
     }
 
     private static void reply(ChannelHandlerContext context, PeerFrame keepAlive) {

@@ -18,6 +18,9 @@ public final class TricklingLinks {
     private static final int KEEP_ALIVE_BYTES = 150;
     private static final long SECOND = 1_000_000_000;
 
+    /** The real transport closes a connection that has been silent for this long. */
+    private static final long IDLE_NANOS = 5 * SECOND;
+
     /** The servers, by their numbers. */
     public interface Servers {
         /** Runs an action after the delay of a link, unless that link is cut. */
@@ -43,6 +46,11 @@ public final class TricklingLinks {
     /** Sets the rate of a link in one direction. */
     public void limit(int from, int to, long bytesPerSecond) {
         links.computeIfAbsent(List.of(from, to), any -> new Link(from, to)).bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Holds back the frames of a limited link, as TCP does until it has repeated a lost segment. */
+    public void stall(int from, int to, long nanos) {
+        links.get(List.of(from, to)).stalledUntilNanos = world.nowNanos() + nanos;
     }
 
     /** Makes all links fast. They first deliver the frames that they hold. */
@@ -72,6 +80,9 @@ public final class TricklingLinks {
         private long bytesPerSecond;
         private long writtenBytes;
         private long sentBytes;
+        private long stalledUntilNanos;
+        private long readNanos;
+        private boolean isCheckScheduled;
 
         /** Whether the receiver has seen slow frames since the sender's last sign of life. */
         private boolean awaitsSignOfLife;
@@ -91,7 +102,7 @@ public final class TricklingLinks {
 
         private void sendSegment() {
             long bytes = Math.min(SEGMENT_BYTES, writtenBytes - sentBytes);
-            world.after(bytes * SECOND / bytesPerSecond, () -> {
+            world.at(Math.max(world.nowNanos(), stalledUntilNanos) + bytes * SECOND / bytesPerSecond, () -> {
                 sentBytes += bytes;
                 long frameEnd = -1;
                 while (!frames.isEmpty() && frames.element().endOffset() <= sentBytes) {
@@ -107,7 +118,23 @@ public final class TricklingLinks {
         }
 
         private void read(long bytes, boolean isInsideFrame) {
-            if (delay.read(bytes, isInsideFrame, world.nowNanos()) && !delay.isTrickle()) {
+            readNanos = world.nowNanos();
+            watch(delay.read(bytes, isInsideFrame, readNanos));
+        }
+
+        private void check() {
+            isCheckScheduled = false;
+            if (world.nowNanos() - readNanos < IDLE_NANOS) {
+                servers.onProcess(to, () -> watch(delay.waited(world.nowNanos())));
+            }
+        }
+
+        private void watch(boolean isSlow) {
+            if (delay.isInsideFrame() && !isCheckScheduled) {
+                isCheckScheduled = true;
+                world.after(FrameDelay.SLOW_NANOS, this::check);
+            }
+            if (isSlow && !delay.isTrickle()) {
                 awaitsSignOfLife = true;
                 if (isLimited(to, from)) {
                     links.get(List.of(to, from)).respond();

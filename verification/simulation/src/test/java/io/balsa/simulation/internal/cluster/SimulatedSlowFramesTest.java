@@ -14,6 +14,7 @@ import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.Simulator;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,21 @@ class SimulatedSlowFramesTest {
         assertThat(millis).isGreaterThan(3 * TIMEOUT_MILLIS);
     }
 
+    @Test
+    void aStallInsideAFrameCausesNoElection() {
+        start(1, 3, 25);
+        limitLinksOf(leader, ONE_MEGABIT);
+        CompletableFuture<ClientResponse> put = leader.submit(LARGE);
+        group.pass(20);
+
+        for (SimulatedNode follower : group.followers()) {
+            group.cluster.network().trickling().stall(leader.index(), follower.index(), 3_000 * MILLI);
+        }
+        millisUntil(() -> put.isDone() || !group.cluster.nodes().stream().allMatch(this::follows), "no response");
+
+        assertThat(put.getNow(null)).isInstanceOf(ClientResponse.Applied.class);
+    }
+
     /** The whole transfer takes longer than signs of life count after one message. */
     @ParameterizedTest
     @CsvSource({"false", "true"})
@@ -140,21 +156,17 @@ class SimulatedSlowFramesTest {
     /** Its kernel keeps sending the frame for seconds, unless the link is cut. */
     @ParameterizedTest
     @EnumSource
-    void aLeaderThatFailsInsideAFrameIsReplacedAsFastAsAnother(Failure failure) {
-        long withoutFrame = 0;
-        long insideFrame = 0;
-        for (long seed = 1; seed <= 12; seed++) {
-            withoutFrame += failoverMillis(seed, failure, ReadingCluster.WRITE);
-            insideFrame += failoverMillis(seed, failure, LARGE);
+    void aLeaderThatFailsInsideAFrameIsGivenUpAfterTheUsualTimeout(Failure failure) {
+        for (long seed = 1; seed <= 8; seed++) {
+            failInsideAFrame(seed, failure);
         }
-        // The margin is for the random election timeouts.
-        assertThat((double) insideFrame).isLessThan(1.15 * (double) withoutFrame);
     }
 
-    private long failoverMillis(long seed, Failure failure, ClientRequest command) {
+    private void failInsideAFrame(long seed, Failure failure) {
         start(seed, 3, 5);
+        List<SimulatedNode> followers = group.followers();
         limitLinksOf(leader, ONE_MEGABIT);
-        submit(leader, command);
+        submit(leader, LARGE);
         group.pass(2_000 + 7 * seed);
         assertThat(group.cluster.nodes()).allMatch(this::follows);
         for (SimulatedNode other : group.cluster.nodes()) {
@@ -170,7 +182,12 @@ class SimulatedSlowFramesTest {
         } else if (failure == Failure.FROZEN) {
             leader.pause(60_000 * MILLI);
         }
-        return millisUntil(this::isReplaced, "it was not replaced");
+
+        long millis = millisUntil(() -> followers.stream().noneMatch(this::follows), "it is still followed");
+
+        // That is the longest random timeout, and a round trip of the last sign of life.
+        assertThat(millis).as("seed %d", seed).isLessThanOrEqualTo(2 * TIMEOUT_MILLIS + 20);
+        millisUntil(this::isReplaced, "it was not replaced");
     }
 
     private void writeSteadily(int bytes) {
@@ -196,7 +213,7 @@ class SimulatedSlowFramesTest {
 
     /** In all rows but the first, each message arrives within the bound. */
     @ParameterizedTest
-    @CsvSource({"10000, 1000000", "10000, 150000", "25000, 200000"})
+    @CsvSource({"10000, 1000000", "5000, 100000", "25000, 200000"})
     void aLeaderWhoseLinksOnlyTrickleIsReplacedAfterTheBound(long bytesPerSecond, int commandBytes) {
         start(1, 3, 5);
         limitLinksOf(leader, bytesPerSecond);

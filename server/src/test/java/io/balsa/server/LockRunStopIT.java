@@ -119,6 +119,23 @@ class LockRunStopIT {
         }
     }
 
+    /** Many programs abort their cleanup at a second signal. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "trap 'kill $!; exit 7' TERM; sh worker.sh & wait",
+                "exec bash -c 'trap \"kill \\$!\" EXIT; sh worker.sh & wait'"
+            })
+    void aWorkerThatTheCommandHasSignalledGetsNoSecondSignalDuringTheGracePeriod(String job) throws IOException {
+        try (JarProcess holder = lockRun(List.of(), "5m", job)) {
+            awaitWorker(holder);
+            holder.signal("TERM");
+            awaitNote(holder);
+            finishCleaning(holder);
+            assertThat(log()).containsExactly("cleaning after TERM", "done");
+        }
+    }
+
     @Test
     void aProgramThatACleanupStartsGetsNoSignal() throws IOException {
         Files.writeString(

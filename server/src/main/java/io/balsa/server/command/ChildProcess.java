@@ -48,6 +48,9 @@ final class ChildProcess {
      */
     private boolean hasReachedAll;
 
+    /** Whether the command handled that signal, and so may have passed it on itself. Guarded by this. */
+    private boolean mayHavePassedOn;
+
     private ChildProcess(Process process) {
         this.process = process;
     }
@@ -91,6 +94,7 @@ final class ChildProcess {
         List<ProcessHandle> command = running(List.of(process.toHandle()));
         forSurvivors = signal;
         hasReachedAll = isFirst && command.isEmpty();
+        mayHavePassedOn = command.stream().anyMatch(each -> ProcessStates.handles(each, signal));
         send(signal, command);
         notifyAll();
     }
@@ -141,13 +145,17 @@ final class ChildProcess {
      * After the command has exited, waits for the processes that it had when it was told to stop, and passes the signal
      * on to them. Like the command, they may take any time. If it was never told to stop, its processes are left alone.
      *
+     * @param grace how long they get no signal from here if the command may have sent them one
      * @param isCancelled ends the wait
      * @param onDelay gets the ids of the processes, once, if they take long
      */
-    void awaitSurvivors(BooleanSupplier isCancelled, Consumer<String> onDelay) throws InterruptedException {
+    void awaitSurvivors(Duration grace, BooleanSupplier isCancelled, Consumer<String> onDelay)
+            throws InterruptedException {
         awaitSignalOfGroup();
+        long beganNanos = System.nanoTime();
         for (long polls = 0; !isCancelled.getAsBoolean(); polls++) {
-            List<ProcessHandle> survivors = signalSurvivors();
+            List<ProcessHandle> survivors = signalSurvivors(
+                    Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(grace) >= 0);
             if (survivors.isEmpty()) {
                 return;
             }
@@ -168,8 +176,8 @@ final class ChildProcess {
     }
 
     /** Returns the processes that were told to stop and still run. They get each forwarded signal once. */
-    private synchronized List<ProcessHandle> signalSurvivors() {
-        if (forSurvivors != null) {
+    private synchronized List<ProcessHandle> signalSurvivors(boolean isGraceOver) {
+        if (forSurvivors != null && (isGraceOver || !mayHavePassedOn)) {
             stopping.addAll(tree());
             Map<Boolean, List<ProcessHandle>> byNeed =
                     running(addressed).stream().collect(Collectors.partitioningBy(this::needsTerm));

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
                     + "killed by SIGKILL.",
             "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after --kill-after.",
             "SIGINT and SIGTERM are forwarded to the command and, once it exits, to the descendants that it had "
-                    + "(SIGTERM if they ignore SIGINT or left the process group). The lock is held until all have "
+                    + "(SIGTERM if they ignore SIGINT or left the process group). If the command handled the signal, "
+                    + "that waits for --kill-after. The lock is held until all have "
                     + "exited, but a signal to the whole group can miss one that is under 500 ms old. Daemons that "
                     + "detached earlier, or remain after a normal exit, keep running.",
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
@@ -121,7 +122,7 @@ final class LockRunCommand extends ClusterCommand {
             lease.onLost(Urgent.task(() -> toEnd.complete(started)));
             Orphans.reapIfFirstProcess(started.get().pid(), output);
             int exitCode = started.get().await();
-            started.get().awaitSurvivors(toEnd::isDone, this::tellOfSurvivors);
+            started.get().awaitSurvivors(killAfter, toEnd::isDone, this::tellOfSurvivors);
             removeUnlessShuttingDown(hook);
             return isHeldToTheEnd(lease) ? exitCode : lost();
         } finally {

@@ -11,6 +11,7 @@ import java.util.Optional;
 /** What Linux tells about a process, and {@link ProcessHandle} does not. */
 final class ProcessStates {
     private static final int SIGINT = 2;
+    private static final int SIGTERM = 15;
 
     private ProcessStates() {}
 
@@ -24,6 +25,14 @@ final class ProcessStates {
         return field(process.pid(), "SigIgn:")
                 .map(mask -> new BigInteger(mask, 16).testBit(SIGINT - 1))
                 .orElse(!PlatformFiles.IS_WINDOWS);
+    }
+
+    /** Whether a process has a handler for SIGINT or SIGTERM. False if the system does not tell. */
+    static boolean handles(ProcessHandle process, Signals.Signal signal) {
+        int number = signal.name().equals("INT") ? SIGINT : SIGTERM;
+        return field(process.pid(), "SigCgt:")
+                .filter(mask -> new BigInteger(mask, 16).testBit(number - 1))
+                .isPresent();
     }
 
     /** Whether a process has left the process group of this one. False if the system does not tell. */

@@ -23,8 +23,8 @@ import org.agrona.collections.MutableLong;
  * timeout is nearly over. {@link Admission} limits their number. It has no clock, and is used by the driver only.
  *
  * <p>No proposal overtakes one of its own session. Between sessions, every second turn goes to the most urgent
- * proposal, so an import with a long timeout and online traffic each get up to half of the turns. The other turns
- * depend on what is scarce:
+ * proposal, so an import with a long timeout and online traffic each get up to half of the turns. That is the one with
+ * the earliest deadline, or the oldest one if it names no timeout. The other turns depend on what is scarce:
  *
  * <ul>
  *   <li><b>The log:</b> sessions get equal shares of its bytes, by fair queuing. Each proposal is tagged with the
@@ -124,6 +124,9 @@ final class ProposalQueue {
     private boolean isStateBusy;
 
     private boolean isUrgentTurn;
+
+    /** Whether the oldest proposal is ahead of the earliest deadline in the next urgent turn. They alternate. */
+    private boolean prefersOldest;
 
     /** The bytes that have passed the most urgent proposal in its turn. */
     private long overtakingBytes;
@@ -352,11 +355,12 @@ final class ProposalQueue {
             return null;
         }
         Waiting regular = headOf(isStateBusy ? byArrival.first() : byTag.first());
-        Waiting urgent = isUrgentTurn && !byExpiry.isEmpty() ? headOf(byExpiry.first()) : null;
+        Waiting urgent = isUrgentTurn ? headOf(mostUrgent()) : null;
         boolean overtakes = urgent != null
                 && !isStateBusy
                 && overtakingBytes + regular.proposal.bytes() <= urgent.proposal.bytes() / OVERTAKING_DIVISOR;
-        Waiting next = urgent == null || overtakes ? regular : urgent;
+        boolean isRegular = urgent == null || overtakes;
+        Waiting next = isRegular ? regular : urgent;
         long ownNanos =
                 byExpiry.contains(next) ? next.deadlineNanos + next.graceNanos : nowNanos + timeoutNanos(next.proposal);
         boolean isTightest = backlog <= behindTightest || ownNanos - tightestNanos <= 0;
@@ -368,18 +372,31 @@ final class ProposalQueue {
         }
         tightestNanos = deadlineNanos;
         behindTightest = isTightest ? 0 : behindTightest + next.proposal.count();
+        prefersOldest ^= !isRegular;
         isUrgentTurn = overtakes || !isUrgentTurn;
         overtakingBytes = overtakes ? overtakingBytes + next.proposal.bytes() : 0;
-        advanceVirtualTime(next.proposal.bytes());
+        if (isRegular) {
+            advanceVirtualTime(next.proposal.bytes());
+        }
         noteAppended(next);
         waits.accept(nowNanos - next.arrivalNanos);
         return remove(next);
     }
 
     /**
+     * A client that names no timeout still has one. With only its share of the bytes, its large proposal would wait
+     * until each busy session has sent as much. For a busy state, the oldest has the other turns already.
+     */
+    private Waiting mostUrgent() {
+        Waiting oldest = byArrival.first();
+        boolean isOldestFirst = prefersOldest && !isStateBusy && !byExpiry.contains(oldest);
+        return byExpiry.isEmpty() || isOldestFirst ? oldest : byExpiry.first();
+    }
+
+    /**
      * The time advances by each session's share of the bytes, or sessions that never queue would starve the others. A
-     * large proposal counts only in part. Otherwise the time would pass the tags of other large ones, and a quiet
-     * session would wait for all of them.
+     * large proposal counts only in part, and an urgent turn not at all. Otherwise the time would pass the tags of
+     * other large ones, and a quiet session would wait for all of them.
      */
     private void advanceVirtualTime(long bytes) {
         Waiting lowest = byTag.first();

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,11 +71,27 @@ class ProposalQueueTest {
     }
 
     @Test
-    void sessionsGetEqualBytesWhateverTheSizeOfTheirCommands() {
+    void theOtherTurnsGiveSessionsEqualBytesWhateverTheSizeOfTheirCommands() {
+        long urgent = 3;
+        LongStream.range(0, 100).forEach(i -> add(urgent, 5_000, NO_TIMEOUT));
         LongStream.range(0, 10).forEach(i -> add(1, 50_000, NO_TIMEOUT));
         LongStream.range(0, 100).forEach(i -> add(2, 5_000, NO_TIMEOUT));
 
-        assertThat(pollSessions(55)).filteredOn(session -> session == 1).hasSize(5);
+        assertThat(pollSessions(120).stream().filter(session -> session != urgent).limit(55))
+                .filteredOn(session -> session == 1)
+                .hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {NO_TIMEOUT, 60_000})
+    void urgentTurnsDoNotPutAQuietSessionBehindTwentyWriters(long timeoutMillis) {
+        LongStream.range(0, 400).forEach(i -> add(1 + i / 20, 100_000, timeoutMillis));
+
+        for (int left = 400; left > 0; left--) {
+            Proposal quiet = add(QUIET, SMALL, timeoutMillis);
+            assertThat(poll()).as("with %d large ones left", left).isSameAs(quiet);
+            poll();
+        }
     }
 
     @Test
@@ -88,6 +105,42 @@ class ProposalQueueTest {
         }
 
         assertThat(left).contains(large);
+    }
+
+    /** By its share of the bytes alone, the large one would wait for 45,000 others. */
+    @ParameterizedTest(name = "its timeout is {0}, and those of the others are {1} and {2}")
+    @CsvSource({
+        "    0,     0,     0",
+        "    0,  5000,  5000",
+        "    0,     0,  5000",
+        "    0,     0, 60000",
+        " 5000,     0,     0",
+        " 5000,  5000,  5000",
+        " 5000,     0, 60000"
+    })
+    void aLargeCommandDoesNotStarveBesideManySmallWriters(long timeoutMillis, long evenMillis, long oddMillis) {
+        int waiting = 200;
+        LongConsumer send = session -> add(session, 1_000, session % 2 == 0 ? evenMillis : oddMillis);
+        LongStream.range(0, waiting).forEach(i -> send.accept(1 + i % 50));
+        add(QUIET, 900_000, timeoutMillis);
+
+        int passed = 0;
+        for (long session = sessionOf(poll()); session != QUIET; session = sessionOf(poll())) {
+            nowNanos += MILLI;
+            send.accept(session);
+            passed++;
+        }
+
+        assertThat(passed).isLessThan(2 * waiting);
+    }
+
+    @Test
+    void anOldBacklogWithoutTimeoutsLeavesTurnsForADeadline() {
+        LongStream.range(0, 200).forEach(i -> add(1 + i % 50, 1_000, NO_TIMEOUT));
+        nowNanos += 60_000 * MILLI;
+        add(QUIET, 5_000, 5_000);
+
+        assertThat(pollSessions(4)).contains(QUIET);
     }
 
     @Test

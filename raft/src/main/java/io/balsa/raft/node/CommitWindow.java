@@ -11,7 +11,11 @@ import java.util.concurrent.TimeUnit;
  * <p>The <em>target</em> is twice the time that a lone batch needs to commit, plus {@link #SLACK_NANOS}. The limit is
  * what the group commits in that time. Each batch gives a sample of that rate, by Little's law: the bytes that were
  * uncommitted with it, divided by its latency. A batch that meets the target can only raise the rate, since a light
- * load says nothing about capacity. One that misses it lowers the rate, by at most half per round trip.
+ * load says nothing about capacity. One that misses it can also lower the rate, by at most half per round trip.
+ *
+ * <p>A slow disk makes batches miss the target without any queue: each waits for the sync before its own, and a large
+ * one is synced twice. A smaller limit would not shorten that wait. Unlike a full link, such a disk commits many
+ * batches at once, so those count more in a sample; see {@link #jointWeight}.
  *
  * <p>A batch is <em>lone</em> if less than {@link #MIN_BYTES} were ahead of its last proposal. So many bytes are always
  * allowed. If the group becomes slower than the target, the limit therefore falls until batches are lone, and the
@@ -33,6 +37,9 @@ final class CommitWindow {
      * acknowledged. More would cost CPU time.
      */
     private static final int MIN_BATCHES = 2;
+
+    /** Less costs a slow disk over a tenth of its rate, and more only lengthens the queue on a full link. */
+    private static final int MAX_JOINT_WEIGHT = 5;
 
     /**
      * A probe idles for about two lone latencies. So the period doubles from probe to probe, while it stays below this
@@ -76,8 +83,13 @@ final class CommitWindow {
     /** Batches up to this index were in flight with the last sample, so a pause may have hit them too. */
     private long sampledThrough;
 
+    /**
+     * Whether the last proposal may exceed the limit, as it may right after a lone batch. Two large proposals take turns
+     * on a slow disk just as on a full link, and only a third one can commit together with another.
+     */
+    private boolean roundsUp;
+
     private boolean isProbing;
-    private long probeBeganNanos;
     private long nextProbeNanos;
 
     /** A power of two, so that longer periods end together with shorter ones. */
@@ -92,9 +104,14 @@ final class CommitWindow {
         if (leaderTerm != term) {
             begin(leaderTerm, nowNanos);
         }
+        Batch first = uncommitted.peekFirst();
+        long jointBytes = 0;
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= commitIndex) {
-            committed(uncommitted.peekFirst(), nowNanos);
+            Batch batch = uncommitted.peekFirst();
+            jointBytes += batch.lastIndex > first.lastIndex ? batch.bytes : 0;
+            committed(batch, jointBytes, nowNanos);
             bytes -= uncommitted.removeFirst().bytes;
+            roundsUp = batch.isLone && uncommitted.size() <= 1;
         }
     }
 
@@ -108,32 +125,41 @@ final class CommitWindow {
         loneNanos = 0;
         lastSampleNanos = 0;
         sampledThrough = 0;
+        roundsUp = false;
         isProbing = false;
         planProbe(MIN_PERIOD_NANOS, nowNanos);
     }
 
-    private void committed(Batch batch, long nowNanos) {
+    private void committed(Batch batch, long jointBytes, long nowNanos) {
         long latencyNanos = Math.max(1, nowNanos - batch.appendedNanos);
         if (batch.isLone && batch.lastIndex > sampledThrough) {
             sampledThrough = uncommitted.peekLast().lastIndex;
             sampleLone(latencyNanos, nowNanos);
-        } else if (!batch.isLone && latencyNanos > SLACK_NANOS / 2 && !isProbing && nowNanos - nextProbeNanos >= 0) {
+        } else if (!batch.isLone && latencyNanos > SLACK_NANOS / 2 && nowNanos - nextProbeNanos >= 0) {
             isProbing = true;
-            probeBeganNanos = nowNanos;
         }
-        double sample = batch.loadBytes / (double) Math.max(latencyNanos, batch.loadNanos);
-        if (latencyNanos <= targetNanos()) {
-            bytesPerNano = Math.max(bytesPerNano, sample);
-        } else if (batch.lastIndex > loweredThrough && sample < bytesPerNano) {
+        double sample = (batch.loadBytes + jointWeight() * jointBytes) / (double) Math.max(latencyNanos, batch.loadNanos);
+        if (sample >= bytesPerNano) {
+            bytesPerNano = sample;
+        } else if (latencyNanos > targetNanos() && batch.lastIndex > loweredThrough) {
             bytesPerNano = Math.max(bytesPerNano / 2, sample);
             loweredThrough = uncommitted.peekLast().lastIndex;
         }
     }
 
+    /**
+     * How many more times a sample counts the bytes that have committed together with an earlier batch. They are about
+     * half of a window that waits only for syncs, for up to twice the target, so it grows with any weight above 2. The
+     * price is a queue of a few syncs if the link is full too. A fast disk is spared that: the slack covers its waits.
+     */
+    private double jointWeight() {
+        return MAX_JOINT_WEIGHT * loneNanos / (double) (loneNanos + SLACK_NANOS);
+    }
+
     private void sampleLone(long latencyNanos, long nowNanos) {
-        // A probe goes on after a much higher sample, since only a second one counts.
-        boolean endsProbe =
-                isProbing && latencyNanos <= nowNanos - probeBeganNanos && 2 * latencyNanos <= 3 * lastSampleNanos;
+        // Any lone batch serves a probe that was due. A probe goes on after a much higher sample, since only a second
+        // one counts.
+        boolean endsProbe = (isProbing || nowNanos - nextProbeNanos >= 0) && 2 * latencyNanos <= 3 * lastSampleNanos;
         long previousNanos = loneNanos;
         long previousTargetNanos = targetNanos();
         loneNanos = lastSampleNanos == 0 ? latencyNanos : Math.min(lastSampleNanos, latencyNanos);
@@ -145,13 +171,15 @@ final class CommitWindow {
             planProbe(MIN_PERIOD_NANOS, nowNanos);
         } else if (endsProbe) {
             long wantedNanos = Math.min(2 * periodNanos, Long.highestOneBit(LATENCIES_PER_PERIOD * loneNanos));
-            planProbe(Math.max(MIN_PERIOD_NANOS, Math.min(MAX_PERIOD_NANOS, wantedNanos)), nowNanos);
+            long nextPeriodNanos = Math.max(MIN_PERIOD_NANOS, Math.min(MAX_PERIOD_NANOS, wantedNanos));
+            // The next aligned instant may be very near, and two probes in a row would cost a burst too much time.
+            planProbe(nextPeriodNanos, nowNanos + nextPeriodNanos / 2);
         }
     }
 
-    private void planProbe(long newPeriodNanos, long nowNanos) {
+    private void planProbe(long newPeriodNanos, long afterNanos) {
         periodNanos = newPeriodNanos;
-        nextProbeNanos = (nowNanos & -periodNanos) + periodNanos;
+        nextProbeNanos = (afterNanos & -periodNanos) + periodNanos;
     }
 
     /** For how long an entry should stay uncommitted at most. */
@@ -170,15 +198,17 @@ final class CommitWindow {
 
     /** Whether a proposal of this size may join the next batch. */
     boolean admits(long proposalBytes) {
-        return term == 0 || bytes < MIN_BYTES || bytes + proposalBytes <= limitBytes();
+        return term == 0 || bytes < MIN_BYTES || bytes + (roundsUp ? 1 : proposalBytes) <= limitBytes();
     }
 
     /**
      * Whether the next batch should leave before it takes more of the proposals that wait. Each stage handles a batch
      * as a whole, so one that takes longer than the slack would miss the target without any queue, and lower the limit.
+     * It would also hide what a sync takes along. The joint weight may have raised the rate above that of the link.
      */
     boolean isBatchFull() {
-        long fullBytes = Math.min(limitBytes() / MIN_BATCHES, (long) (bytesPerNano * SLACK_NANOS));
+        long slackBytes = (long) (bytesPerNano * SLACK_NANOS / (1 + jointWeight()));
+        long fullBytes = Math.min(limitBytes() / MIN_BATCHES, slackBytes);
         return term != 0 && nextBatchBytes >= Math.max(MIN_BYTES, fullBytes);
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the window, one by one. {@code SimulatedBulkWritesTest} shows what they do together. */
+/** The rules of the window, one by one. {@link CommitWindowSweepTest} shows what they do together. */
 class CommitWindowTest {
     private static final long MILLI = 1_000_000;
     private static final int VALUE = 100_000;
@@ -15,6 +15,7 @@ class CommitWindowTest {
     private final CommitWindow window = new CommitWindow();
     private long term = 1;
     private long lastIndex;
+    private long commitIndex;
 
     /** The clock may be negative. */
     private long nowNanos = -(1L << 40);
@@ -49,13 +50,51 @@ class CommitWindowTest {
         learn(10);
 
         assertThat(window.targetNanos()).isEqualTo(20 * MILLI + SLACK_NANOS);
-        assertThat(fill()).isEqualTo(4);
+        assertThat(fill()).as("4.5 values, rounded up after a lone batch").isEqualTo(5);
+        commitOneAfter(10);
+        assertThat(fill()).as("with 4 values in the log").isZero();
+    }
+
+    /** A lone value takes 100 ms, so two are allowed. The second waits for the sync of the first. */
+    @Test
+    void aThirdLargeValueShowsASlowDiskByCommittingWithTheSecond() {
+        learn(100);
+        assertThat(fill()).isEqualTo(3);
+        commitOneAfter(100);
+
+        commitAfter(100);
+
+        assertThat(fill()).isEqualTo(7);
+    }
+
+    @Test
+    void valuesThatCommitOneByOneShowAFullLinkAndDoNotRaiseTheLimit() {
+        learn(100);
+        assertThat(fill()).isEqualTo(3);
+
+        for (int i = 0; i < 3; i++) {
+            commitOneAfter(100);
+        }
+
+        assertThat(fill()).isEqualTo(2);
+    }
+
+    @Test
+    void aLoneBatchSavesTheDrainOfAProbeThatIsDue() {
+        learn(20);
+        nowNanos += 3_000 * MILLI;
+        learn(20);
+        fill();
+
+        commitAfter(40);
+
+        assertThat(fill()).isGreaterThan(1);
     }
 
     @Test
     void aBatchOverALongRoundTripHoldsOnlyWhatCommitsInTheSlack() {
         learn(100);
-        window.add(20 * VALUE);
+        window.add(100 * VALUE);
         window.appended(++lastIndex, nowNanos);
         commitAfter(200);
 
@@ -73,7 +112,7 @@ class CommitWindowTest {
         window.appended(++lastIndex, nowNanos);
         commitAfter(10);
 
-        assertThat(fill()).isEqualTo(4);
+        assertThat(fill()).isEqualTo(5);
     }
 
     @Test
@@ -155,7 +194,13 @@ class CommitWindowTest {
     }
 
     private void commitAfter(long millis) {
+        commitIndex = lastIndex;
         nowNanos += millis * MILLI;
-        window.observe(term, lastIndex, nowNanos);
+        window.observe(term, commitIndex, nowNanos);
+    }
+
+    private void commitOneAfter(long millis) {
+        nowNanos += millis * MILLI;
+        window.observe(term, ++commitIndex, nowNanos);
     }
 }

@@ -84,8 +84,8 @@ final class CommitWindow {
     private long sampledThrough;
 
     /**
-     * Whether the last proposal may exceed the limit, as it may right after a lone batch. Two large proposals take turns
-     * on a slow disk just as on a full link, and only a third one can commit together with another.
+     * Whether the last proposal may exceed the limit, as it may right after a lone batch. Two large proposals take
+     * turns on a slow disk just as on a full link, and only a third one can commit together with another.
      */
     private boolean roundsUp;
 
@@ -138,7 +138,8 @@ final class CommitWindow {
         } else if (!batch.isLone && latencyNanos > SLACK_NANOS / 2 && nowNanos - nextProbeNanos >= 0) {
             isProbing = true;
         }
-        double sample = (batch.loadBytes + jointWeight() * jointBytes) / (double) Math.max(latencyNanos, batch.loadNanos);
+        double sample =
+                (batch.loadBytes + jointWeight() * jointBytes) / (double) Math.max(latencyNanos, batch.loadNanos);
         if (sample >= bytesPerNano) {
             bytesPerNano = sample;
         } else if (latencyNanos > targetNanos() && batch.lastIndex > loweredThrough) {

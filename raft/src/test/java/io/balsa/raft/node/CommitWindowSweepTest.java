@@ -51,7 +51,9 @@ class CommitWindowSweepTest {
     }
 
     static List<Cell> cellsOfOneSite() {
-        return cells().stream().filter(cell -> cell.hardware.roundTripMillis() == 0).toList();
+        return cells().stream()
+                .filter(cell -> cell.hardware.roundTripMillis() == 0)
+                .toList();
     }
 
     static List<Cell> narrowCells() {
@@ -142,7 +144,10 @@ class CommitWindowSweepTest {
     }
 
     private static long median(Client client) {
-        return client.latencies().stream().sorted().toList().get(client.latencies().size() / 2);
+        return client.latencies().stream()
+                .sorted()
+                .toList()
+                .get(client.latencies().size() / 2);
     }
 
     /** A lease counts from the sending of a renewal. The next one follows after a second, or after the response. */

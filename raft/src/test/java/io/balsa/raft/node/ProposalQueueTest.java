@@ -77,7 +77,9 @@ class ProposalQueueTest {
         LongStream.range(0, 10).forEach(i -> add(1, 50_000, NO_TIMEOUT));
         LongStream.range(0, 100).forEach(i -> add(2, 5_000, NO_TIMEOUT));
 
-        assertThat(pollSessions(120).stream().filter(session -> session != urgent).limit(55))
+        assertThat(pollSessions(120).stream()
+                        .filter(session -> session != urgent)
+                        .limit(55))
                 .filteredOn(session -> session == 1)
                 .hasSize(5);
     }

@@ -7,7 +7,7 @@ import java.util.function.LongPredicate;
  * query, and counts each of them as a read.
  *
  * <p>Further reads join while the request waits for a thread of the node. The node seals the batch before it asks for a
- * read index, since that index is valid only for reads that have begun before. Thread-safe.
+ * read index or checks the lease, since either is valid only for reads that have begun before. Thread-safe.
  */
 public interface FunctionBatch {
     /** The number of reads that a request sent now stands for; at least 1. */

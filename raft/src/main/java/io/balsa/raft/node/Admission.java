@@ -211,22 +211,13 @@ final class Admission {
                     case SESSION, LOCAL -> reads.admit(pending, this::readHere);
                 };
         if (batch != null && !answer.isDone()) {
-            batch.open(minIndex -> pending.tryJoin(indexToJoin(pending, minIndex)));
+            batch.open(pending::tryJoin);
         }
         if (read.isWatched()) {
             // After the admission, since the client may have left already.
             read.watcher().whenEnded(() -> applier.forget(pending));
         }
         return answer;
-    }
-
-    /** A batch that has its index from the lease needs no confirmation, so a later read must check the lease too. */
-    private long indexToJoin(ReadRequest batch, long minIndex) {
-        if (!batch.isByLease() || batch.atIndex() == 0) {
-            return minIndex;
-        }
-        long index = lease.readIndex();
-        return index == ReadLease.NONE ? Long.MAX_VALUE : index;
     }
 
     /** Before the first part, a strong read finds out which entries were committed up to now, and waits until they are applied here. */
@@ -252,19 +243,27 @@ final class Admission {
     }
 
     private void readByLease(ReadRequest read) {
-        long index = lease.readIndex();
-        if (index != ReadLease.NONE) {
-            read.confirmedAt(index);
-            if (applier.tryServe(read)) {
-                return;
-            }
-            if (applier.hasOwnThread()) {
-                // The driver would only name the same index, at the cost of another thread switch.
-                applier.serve(read);
-                return;
-            }
+        if (!confirmByLease(read) || applier.tryServe(read)) {
+            return;
         }
-        leader.accept(read);
+        if (applier.hasOwnThread()) {
+            // The driver would only name the same index, at the cost of another thread switch.
+            read.confirmLateReadsBy(this::confirmByLease);
+            applier.serve(read);
+        } else {
+            leader.accept(read);
+        }
+    }
+
+    /** Gives a read the index of the lease. Without a lease, it passes the read to the driver and returns false. */
+    private boolean confirmByLease(ReadRequest read) {
+        long index = lease.readIndex();
+        if (index == ReadLease.NONE) {
+            leader.accept(read);
+            return false;
+        }
+        read.confirmedAt(index);
+        return true;
     }
 
     private ClientResponse tooLarge(String what, int bytes) {

@@ -7,6 +7,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Watcher;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** A client's read on its way through the node. The thread that has the {@code StateMachineGate} may change it. */
 final class ReadRequest extends Request {
@@ -40,6 +41,12 @@ final class ReadRequest extends Request {
      * count. That is harmless: it only limits the work of a turn, and capacity is released only after a seal.
      */
     private int count = 1;
+
+    /** Whether a read has joined since the admission. Written under the batch's lock, and read after the seal. */
+    private boolean hasLateReads;
+
+    /** Null unless the index is from a check of the lease before the seal. Set before the applier gets the request. */
+    private Predicate<ReadRequest> leaseCheck;
 
     /**
      * @param atIndex the index that must be applied first
@@ -111,7 +118,26 @@ final class ReadRequest extends Request {
             return false;
         }
         count++;
+        hasLateReads = true;
         return true;
+    }
+
+    /** @param check sets the index of the lease, or passes the request to the driver and returns false */
+    void confirmLateReadsBy(Predicate<ReadRequest> check) {
+        leaseCheck = check;
+    }
+
+    /**
+     * Seals the batch, and then checks the lease for the reads that have joined it. An earlier check says nothing about
+     * them: a command may have been committed before they began, even by another leader.
+     *
+     * @return false if the driver has the request now. Otherwise its index may have risen
+     */
+    boolean sealAndConfirm() {
+        seal();
+        Predicate<ReadRequest> check = leaseCheck;
+        leaseCheck = null;
+        return check == null || !hasLateReads || check.test(this);
     }
 
     @Override

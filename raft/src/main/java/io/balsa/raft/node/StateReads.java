@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,6 +27,14 @@ final class StateReads {
     private static final byte[] EMPTY = new byte[0];
 
     private static final CompletableFuture<byte[]> NO_REPLY = CompletableFuture.completedFuture(EMPTY);
+
+    /**
+     * A reading of the clock costs more than a quick function, so those are timed together. If they turn slow, a turn
+     * can be too long by this many.
+     */
+    private static final int MAX_UNTIMED_FUNCTIONS = 8;
+
+    private static final long QUICK_NANOS = TimeUnit.MICROSECONDS.toNanos(10);
 
     private final StateMachine stateMachine;
     /** Only an application's queries are timed, since Balsa's own take time in proportion to their answers. */
@@ -105,10 +114,14 @@ final class StateReads {
         for (ReadRequest read : reads) {
             if (!read.isAnswered()) {
                 read.confirmedAt(atIndex);
-                byIndex.add(read);
-                byDeadline.add(read);
+                awaitIndex(read);
             }
         }
+    }
+
+    private void awaitIndex(ReadRequest read) {
+        byIndex.add(read);
+        byDeadline.add(read);
     }
 
     /** Looks up many reads before it answers them, since removing many requests from their table costs hardly more than removing one. */
@@ -140,7 +153,7 @@ final class StateReads {
     /** @return false if it is parked */
     private boolean lookUp(ReadRequest read) {
         if (read.isBatch()) {
-            return runFunctions(read);
+            return isConfirmedAndApplied(read) && runFunctions(read);
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         long beganNanos = isTimed ? clock.nanoTime() : 0;
@@ -172,17 +185,32 @@ final class StateReads {
         return false;
     }
 
-    /** Runs the functions of a batch, and returns false if some must wait for the next turn. */
+    /** Seals a batch, and returns false if it must wait for the driver or for a later index. */
+    private boolean isConfirmedAndApplied(ReadRequest read) {
+        if (!read.sealAndConfirm()) {
+            return false;
+        }
+        if (read.atIndex() > lastApplied.getAsLong()) {
+            awaitIndex(read);
+            return false;
+        }
+        return true;
+    }
+
+    /** Runs the functions of a sealed batch, and returns false if some must wait for the next turn. */
     private boolean runFunctions(ReadRequest read) {
-        read.seal();
         Activities.Call call = activities.begin(Part.READ, true);
         try {
             long nanos = clock.nanoTime();
+            int stride = 1;
             while (read.hasFunction()) {
-                backlog.countBytes(read.runFunction());
+                for (int i = 0; i < stride && read.hasFunction(); i++) {
+                    backlog.countBytes(read.runFunction());
+                }
                 long beganNanos = nanos;
                 nanos = clock.nanoTime();
                 backlog.countTime(nanos - beganNanos);
+                stride = nanos - beganNanos < QUICK_NANOS ? Math.min(2 * stride, MAX_UNTIMED_FUNCTIONS) : 1;
                 if (backlog.isTurnOver() && read.hasFunction()) {
                     backlog.resumeLater(read);
                     return false;

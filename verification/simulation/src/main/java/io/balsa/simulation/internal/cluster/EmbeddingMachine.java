@@ -10,6 +10,11 @@ interface EmbeddingMachine extends StateMachine {
     /** Adds the application's own threads to those of the node. */
     TaskRunner beside(TaskRunner ofNode);
 
+    /** What the node gets as its state machine, given this one with the simulator's checks. */
+    default StateMachine forNode(StateMachine watched) {
+        return watched;
+    }
+
     /** Called before the node starts. The application must do nothing once its process is gone. */
     void embed(SimulatedNode server, RaftNode node, BooleanSupplier isGone);
 }

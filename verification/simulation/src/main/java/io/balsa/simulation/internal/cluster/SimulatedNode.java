@@ -497,7 +497,7 @@ public final class SimulatedNode {
                     .stateMachine(
                             machine.machine() instanceof StoredMachine stored
                                     ? stored.onDisk(SimulatedNode.this, disk, this)
-                                    : machine)
+                                    : application == null ? machine : application.forNode(machine))
                     .clock(stallingClock)
                     .clientAddress(clientAddress())
                     .peerDirectory(new Announced())

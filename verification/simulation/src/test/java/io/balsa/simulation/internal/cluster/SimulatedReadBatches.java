@@ -8,22 +8,30 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.node.NodeBatches;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.reads.FunctionReads;
+import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskRunner;
+import io.balsa.raft.threads.TaskSlot;
 import io.balsa.simulation.CounterMachine;
 import io.balsa.simulation.SimulationResult;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Each member embeds an application that reads its counter with functions, as {@code RaftGroup.read} does. Bursts of
- * reads form batches, while commands commit, a follower lags, and the leader is cut off or hands over.
+ * reads form batches, while commands commit, a follower lags, and the leader is cut off or hands over. In half of the
+ * seeds each state has a thread of its own, which is often late.
  */
 public final class SimulatedReadBatches {
     private static final long MICRO = 1_000;
@@ -33,6 +41,7 @@ public final class SimulatedReadBatches {
 
     private final ReadingCluster group;
     private final SplittableRandom random;
+    private final boolean hasStateThreads;
 
     /** The highest value that any member's counter has had. */
     private long highest;
@@ -44,6 +53,7 @@ public final class SimulatedReadBatches {
     long requests;
 
     public SimulatedReadBatches(long seed) {
+        hasStateThreads = Math.floorMod(seed, 4) >= 2;
         group = new ReadingCluster(seed, 3 + 2 * Math.floorMod(seed, 2), 2 * MILLI, MILLI, 20, 0, Member::new);
         random = group.world.random("batches");
     }
@@ -95,6 +105,7 @@ public final class SimulatedReadBatches {
 
     private final class Member extends CounterMachine implements EmbeddingMachine, Timer {
         private FunctionReads<Member> reads;
+        private long lateUntilNanos;
 
         @Override
         public byte[] apply(LogEntry entry) {
@@ -105,7 +116,14 @@ public final class SimulatedReadBatches {
 
         @Override
         public TaskRunner beside(TaskRunner ofNode) {
-            return ofNode;
+            return name -> hasStateThreads && name.startsWith("balsa-apply")
+                    ? new LateSlot(ofNode.slot(name), this)
+                    : ofNode.slot(name);
+        }
+
+        @Override
+        public StateMachine forNode(StateMachine watched) {
+            return hasStateThreads ? new OnOwnThread(watched) : watched;
         }
 
         @Override
@@ -130,6 +148,9 @@ public final class SimulatedReadBatches {
 
         private void keepReading() {
             schedule(random.nextLong(10 * MILLI), this::keepReading);
+            if (hasStateThreads && isRunning && lateUntilNanos < nanoTime() && random.nextInt(3) == 0) {
+                lateUntilNanos = nanoTime() + random.nextLong(40 * MILLI);
+            }
             ReadConsistency level = random.nextBoolean() ? ReadConsistency.LINEARIZABLE : ReadConsistency.LEASE;
             long timeoutNanos = TIMEOUTS_NANOS[random.nextInt(TIMEOUTS_NANOS.length)];
             for (int i = 0; isRunning && i < 6; i++) {
@@ -174,6 +195,62 @@ public final class SimulatedReadBatches {
         @Override
         public void close() {
             // No process of this scenario exits.
+        }
+    }
+
+    /** A thread that gets its signals only when its member's state is no longer late. */
+    private record LateSlot(TaskSlot slot, Member member) implements TaskSlot {
+        @Override
+        public void signal() {
+            member.schedule(Math.max(0, member.lateUntilNanos - member.nanoTime()), slot::signal);
+        }
+
+        @Override
+        public void start(Task task, Consumer<Throwable> onFailure) {
+            slot.start(task, onFailure);
+        }
+
+        @Override
+        public void stop() {
+            slot.stop();
+        }
+
+        @Override
+        public boolean join(long millis) throws InterruptedException {
+            return slot.join(millis);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return slot.isCurrent();
+        }
+    }
+
+    /** An application's state that is not declared quick, so that lease reads wait for its thread. */
+    private record OnOwnThread(StateMachine state) implements HostedMachine {
+        @Override
+        public byte[] apply(LogEntry entry) {
+            return state.apply(entry);
+        }
+
+        @Override
+        public void read(byte[] query, CompletableFuture<byte[]> reply) {
+            state.read(query, reply);
+        }
+
+        @Override
+        public long nextDeadlineMillis() {
+            return state.nextDeadlineMillis();
+        }
+
+        @Override
+        public Snapshot cutSnapshot() {
+            return state.cutSnapshot();
+        }
+
+        @Override
+        public void restore(InputStream input) throws IOException {
+            state.restore(input);
         }
     }
 }

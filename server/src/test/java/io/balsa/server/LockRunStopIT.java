@@ -137,6 +137,22 @@ class LockRunStopIT {
     }
 
     @Test
+    void aStepThatStartsAfterTheSignalGetsItToo() throws IOException {
+        Files.writeString(
+                directory.resolve("steps.sh"), "echo up; until [ -e go ]; do sleep 0.05; done; sh worker.sh; :");
+        String job = "trap ': >go; until [ -e end ]; do sleep 0.05; done; exit' TERM; sh steps.sh & wait";
+        try (JarProcess holder = lockRun(job)) {
+            holder.awaitLine("up"::equals);
+            holder.signal("TERM");
+            awaitWorker(holder);
+            Files.createFile(directory.resolve("end"));
+            awaitCleaning(holder);
+            finishCleaning(holder);
+            assertThat(log()).containsExactly("cleaning after TERM", "done");
+        }
+    }
+
+    @Test
     void aProgramThatACleanupStartsGetsNoSignal() throws IOException {
         Files.writeString(
                 directory.resolve("parent.sh"),

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -48,8 +50,8 @@ final class ChildProcess {
      */
     private boolean hasReachedAll;
 
-    /** Whether the command handled that signal, and so may have passed it on itself. Guarded by this. */
-    private boolean mayHavePassedOn;
+    /** Whether the survivors may have that signal already, from the command or from systemd. Guarded by this. */
+    private boolean mayHaveSignal;
 
     private ChildProcess(Process process) {
         this.process = process;
@@ -94,7 +96,8 @@ final class ChildProcess {
         List<ProcessHandle> command = running(List.of(process.toHandle()));
         forSurvivors = signal;
         hasReachedAll = isFirst && command.isEmpty();
-        mayHavePassedOn = command.stream().anyMatch(each -> ProcessStates.handles(each, signal));
+        mayHaveSignal = (hasReachedAll && signal.name().equals("TERM"))
+                || command.stream().anyMatch(each -> ProcessStates.handles(each, signal.name()));
         send(signal, command);
         notifyAll();
     }
@@ -145,7 +148,7 @@ final class ChildProcess {
      * After the command has exited, waits for the processes that it had when it was told to stop, and passes the signal
      * on to them. Like the command, they may take any time. If it was never told to stop, its processes are left alone.
      *
-     * @param grace how long they get no signal from here if the command may have sent them one
+     * @param grace how long they get no signal from here if they may have one already
      * @param isCancelled ends the wait
      * @param onDelay gets the ids of the processes, once, if they take long
      */
@@ -177,10 +180,10 @@ final class ChildProcess {
 
     /** Returns the processes that were told to stop and still run. They get each forwarded signal once. */
     private synchronized List<ProcessHandle> signalSurvivors(boolean isGraceOver) {
-        if (forSurvivors != null && (isGraceOver || !mayHavePassedOn)) {
+        if (forSurvivors != null && (isGraceOver || !mayHaveSignal)) {
             stopping.addAll(tree());
             Map<Boolean, List<ProcessHandle>> byNeed =
-                    running(addressed).stream().collect(Collectors.partitioningBy(this::needsTerm));
+                    running(withLaterSteps(addressed)).stream().collect(Collectors.partitioningBy(this::needsTerm));
             byNeed.get(true).forEach(ProcessHandle::destroy);
             if (!hasReachedAll) {
                 send(forSurvivors, byNeed.get(false));
@@ -188,6 +191,18 @@ final class ChildProcess {
             forSurvivors = null;
         }
         return running(stopping);
+    }
+
+    /** Adds the children of the processes without a handler, which run no cleanup and would leave them behind. */
+    private static Set<ProcessHandle> withLaterSteps(List<ProcessHandle> processes) {
+        Set<ProcessHandle> all = new LinkedHashSet<>(processes);
+        Queue<ProcessHandle> unvisited = new ArrayDeque<>(all);
+        for (ProcessHandle next = unvisited.poll(); next != null; next = unvisited.poll()) {
+            if (next.isAlive() && !ProcessStates.handles(next, "TERM")) {
+                next.children().filter(all::add).forEach(unvisited::add);
+            }
+        }
+        return all;
     }
 
     /**

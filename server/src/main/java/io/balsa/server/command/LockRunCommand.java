@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
                     + "killed by SIGKILL.",
             "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after --kill-after.",
             "SIGINT and SIGTERM are forwarded to the command and, once it exits, to the descendants that it had "
-                    + "(SIGTERM if they ignore SIGINT or left the process group). If the command handled the signal, "
-                    + "that waits for --kill-after. The lock is held until all have "
+                    + "(SIGTERM if they ignore SIGINT or left the process group). If the command handles the signal, "
+                    + "they get it only after --kill-after. The lock is held until all have "
                     + "exited, but a signal to the whole group can miss one that is under 500 ms old. Daemons that "
                     + "detached earlier, or remain after a normal exit, keep running.",
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
@@ -56,7 +56,8 @@ final class LockRunCommand extends ClusterCommand {
             names = "--kill-after",
             paramLabel = "DURATION",
             defaultValue = "2s",
-            description = "Grace period between SIGTERM and SIGKILL when the lock is lost. Default: ${DEFAULT-VALUE}.")
+            description = "Grace period before SIGKILL when the lock is lost, and before descendants get a signal. "
+                    + "Default: ${DEFAULT-VALUE}.")
     private Duration killAfter;
 
     @Option(

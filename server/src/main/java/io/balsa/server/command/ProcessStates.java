@@ -27,9 +27,9 @@ final class ProcessStates {
                 .orElse(!PlatformFiles.IS_WINDOWS);
     }
 
-    /** Whether a process has a handler for SIGINT or SIGTERM. False if the system does not tell. */
-    static boolean handles(ProcessHandle process, Signals.Signal signal) {
-        int number = signal.name().equals("INT") ? SIGINT : SIGTERM;
+    /** Whether a process has a handler for the signal INT or TERM. False if the system does not tell. */
+    static boolean handles(ProcessHandle process, String signal) {
+        int number = signal.equals("INT") ? SIGINT : SIGTERM;
         return field(process.pid(), "SigCgt:")
                 .filter(mask -> new BigInteger(mask, 16).testBit(number - 1))
                 .isPresent();

@@ -151,7 +151,7 @@ final class CommitWindow {
     /**
      * How many more times a sample counts the bytes that have committed together with an earlier batch. They are about
      * half of a window that waits only for syncs, for up to twice the target, so it grows with any weight above 2. The
-     * price is a queue of a few syncs if the link is full too. A fast disk is spared that: the slack covers its waits.
+     * price is a queue of a few syncs if the link is full too. A group that commits within the slack is spared that.
      */
     private double jointWeight() {
         return MAX_JOINT_WEIGHT * loneNanos / (double) (loneNanos + SLACK_NANOS);

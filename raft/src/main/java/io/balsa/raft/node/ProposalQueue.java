@@ -24,7 +24,8 @@ import org.agrona.collections.MutableLong;
  *
  * <p>No proposal overtakes one of its own session. Between sessions, every second turn goes to the most urgent
  * proposal, so an import with a long timeout and online traffic each get up to half of the turns. That is the one with
- * the earliest deadline, or the oldest one if it names no timeout. The other turns depend on what is scarce:
+ * the earliest deadline, or in turn with it the oldest one, if that names no timeout. The other turns depend on what
+ * is scarce:
  *
  * <ul>
  *   <li><b>The log:</b> sessions get equal shares of its bytes, by fair queuing. Each proposal is tagged with the

@@ -205,7 +205,7 @@ final class ReadRequest extends Request {
         return byLease;
     }
 
-    /** Sets the index that the leader's confirmation or lease named, before the applier gets the read. */
+    /** Sets the index that the leader's confirmation or lease named, before the read is served. */
     void confirmedAt(long index) {
         atIndex = index;
     }

@@ -150,7 +150,7 @@ final class StateReads {
         return false;
     }
 
-    /** @return false if it is parked */
+    /** @return false if it is parked, or waits for the driver or for its index */
     private boolean lookUp(ReadRequest read) {
         if (read.isBatch()) {
             return isConfirmedAndApplied(read) && runFunctions(read);

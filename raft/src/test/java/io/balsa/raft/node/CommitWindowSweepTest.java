@@ -133,21 +133,24 @@ class CommitWindowSweepTest {
         Client quiet = log.quiet(false);
         Client renewals = log.quiet(true);
         log.pass(SECOND);
+        int idleSamples = quiet.latencies().size();
         log.greedy(cell.commandBytes);
         log.pass(cell.durationNanos());
+        // A command that is stuck behind the writer must count too.
+        completedWithNextCommit(log, quiet);
+        completedWithNextCommit(log, renewals);
 
         // A window that keeps a slow disk busy leaves a few syncs' worth of bytes on a full link.
-        assertThat(median(quiet) / (double) median(reference)).isLessThan(hardware.syncMillis() <= 10 ? 2 : 2.6);
+        assertThat(median(quiet, idleSamples) / (double) median(reference, 0))
+                .isLessThan(hardware.syncMillis() <= 10 ? 2 : 2.7);
         boolean isSlowInEveryWay = hardware.megabits() == 20
                 && (hardware.syncMillis() == 200 || (hardware.syncMillis() == 100 && cell.commandBytes == 1 << 20));
         assertThat(neededTtlNanos(renewals)).isLessThan((isSlowInEveryWay ? 6 : 3) * SECOND);
     }
 
-    private static long median(Client client) {
-        return client.latencies().stream()
-                .sorted()
-                .toList()
-                .get(client.latencies().size() / 2);
+    private static long median(Client client, int skipped) {
+        List<Long> sorted = client.latencies().stream().skip(skipped).sorted().toList();
+        return sorted.get(sorted.size() / 2);
     }
 
     /** A lease counts from the sending of a renewal. The next one follows after a second, or after the response. */

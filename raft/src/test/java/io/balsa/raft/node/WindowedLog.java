@@ -125,7 +125,7 @@ final class WindowedLog {
 
     /** Starts a session that sends a small command, or a renewal, now and then. */
     Client quiet(boolean isUpkeep) {
-        Client client = new Client(100, Long.MAX_VALUE, 0, 100 * MILLI + 2 * hardware.syncMillis * MILLI, isUpkeep);
+        Client client = new Client(100, Long.MAX_VALUE, 0, 100 * MILLI + 2L * hardware.syncMillis * MILLI, isUpkeep);
         client.send();
         return client;
     }
@@ -139,7 +139,7 @@ final class WindowedLog {
     }
 
     private long syncNanos() {
-        long percent = 100 + random.nextInt(-hardware.jitterPercent, hardware.jitterPercent + 1);
+        long percent = 100L + random.nextInt(-hardware.jitterPercent, hardware.jitterPercent + 1);
         return hardware.syncMillis * MILLI * percent / 100;
     }
 

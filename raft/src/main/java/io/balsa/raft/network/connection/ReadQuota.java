@@ -60,6 +60,7 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     private boolean hasWaited;
 
     private long endedNanos;
+    private boolean hasRead;
 
     // Of the current turn.
     private long beganNanos;
@@ -93,6 +94,13 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
     /** Whether the connection must not be read now. */
     public boolean isPaused() {
         return isPaused;
+    }
+
+    /** Whether bytes have arrived since the last call, or since the quota is enforced. */
+    public boolean takeHasRead() {
+        boolean taken = hasRead;
+        hasRead = false;
+        return taken;
     }
 
     /** Called when all requests of a turn have been passed on. */
@@ -173,6 +181,7 @@ public final class ReadQuota extends AdaptiveRecvByteBufAllocator {
         public void lastBytesRead(int bytes) {
             super.lastBytesRead(bytes);
             readBytes += Math.max(0, bytes);
+            hasRead |= bytes > 0 && isEnforced();
             wasReadFull = bytes == attemptedBytesRead();
         }
 

@@ -90,9 +90,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private ReadQuota quota;
     /** The frames that the current turn of this connection has brought. */
     private int framesOfTurn;
-    /** Whether the last turn has completed no frame, and whether several in a row have not since the last check. */
-    private boolean lacksFrame;
-
+    /** Whether bytes have arrived since the last check, and the last of them have completed no frame. */
     private boolean isFrameArriving;
     /** The request that is arriving; null if there is none. */
     private IncomingFrame incoming;
@@ -299,8 +297,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         submitGathered();
         quota.endTurn(framesOfTurn);
         // Unlike the growth of the incoming frame, this also shows the bytes within a record of TLS.
-        isFrameArriving = lacksFrame && framesOfTurn == 0;
-        lacksFrame = framesOfTurn == 0;
+        isFrameArriving = (quota.takeHasRead() || isFrameArriving) && framesOfTurn == 0;
         if (isFrameArriving) {
             scheduleCheck();
         }

@@ -104,8 +104,10 @@ class ClientMemoryTest {
                 .array();
     }
 
+    /** Like a client, it ignores the signs of life that a frame gets while it arrives. */
     private static ClientResponse next(RawConnection client) throws IOException {
-        return ClientCodec.fromFrame(client.readFrame(ClientResponseFrame.parser()));
+        ClientResponseFrame frame = client.readFrame(ClientResponseFrame.parser());
+        return frame.getCorrelationId() < 0 ? next(client) : ClientCodec.fromFrame(frame);
     }
 
     private static ClientResponse ask(RawConnection client, ClientRequest request) throws IOException {

@@ -110,7 +110,7 @@ class DeniedBackgroundWorkTest {
             }
             assertWarnsOnce("lock '" + user + "' is lost", kind);
             assertWarnsOnce("no session can follow", kind);
-            assertWarnsOnce("a lock can't be renewed", kind);
+            assertWarnsOnce("' can't be renewed", kind);
             assertWarnsOnce("the session can't be kept alive", kind);
         }
     }
@@ -121,7 +121,7 @@ class DeniedBackgroundWorkTest {
             renewing(session);
             users.revokeRights(user, GRANTS);
             assertWarnsOnce("lock '" + user + "' is lost", "may not");
-            assertWarnsOnce("a lock can't be renewed", "may not");
+            assertWarnsOnce("' can't be renewed", "may not");
             // Otherwise the close would wait for the release of the lost lock.
             users.grantRights(user, GRANTS);
         }

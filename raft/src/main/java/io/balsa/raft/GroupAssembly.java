@@ -166,6 +166,7 @@ final class GroupAssembly<M> {
                 machine.batches(),
                 replica.state(),
                 concurrentReads(options),
+                port.batchAlarms(),
                 options.maxPendingReads());
         parts.keep("handover", peers.priorities().add(group, node, options.electionPriority(), heartbeats));
         // The group may have fallen asleep while its members computed their digests.

@@ -339,6 +339,11 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         return answers;
     }
 
+    /** Whether the executor of the {@link #answers} is Balsa's pool, which may get many of them as one task. */
+    boolean batchesAnswers() {
+        return executor.isEmpty() && !settings.quickContinuations;
+    }
+
     /**
      * @param defaults the options that the application may change
      * @throws IllegalArgumentException if an option is out of its range; the message names it

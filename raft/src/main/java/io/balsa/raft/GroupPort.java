@@ -7,6 +7,7 @@ import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.heap.FullHeap;
@@ -23,7 +24,9 @@ import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.reads.ConcurrentReads;
+import io.balsa.raft.reads.FunctionReads;
 import io.balsa.raft.workers.StateThreads;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -40,6 +43,7 @@ import java.util.function.Consumer;
  * @param reads runs the reads of concurrent stores
  * @param executor calls the application's listeners
  * @param answers completes the futures of calls
+ * @param batchesAnswers whether that executor may get the results of many reads as one task
  * @param states calls the states of the groups
  * @param monitor which the owner of the connections starts and closes
  */
@@ -52,6 +56,7 @@ record GroupPort(
         Executor reads,
         Executor executor,
         Executor answers,
+        boolean batchesAnswers,
         Timer timer,
         StateThreads states,
         HostMonitor monitor) {
@@ -93,6 +98,7 @@ record GroupPort(
                 reads,
                 callbacks,
                 description.answers(threads, beforeSync, callbacks),
+                description.batchesAnswers(),
                 parts.keep("timer", timer),
                 parts.keep("state threads", new StateThreads(description.id, timer)),
                 new HostMonitor(
@@ -110,6 +116,13 @@ record GroupPort(
             port.monitor.watchIssuers(context::expiringIssuer);
         });
         return port;
+    }
+
+    /** The alarms for {@link FunctionReads}. The port's timer would not do, since a continuation may close the port. */
+    Optional<Loop.Alarms> batchAlarms() {
+        return batchesAnswers
+                ? Optional.of((delayNanos, task) -> ApplicationThreads.schedule(Duration.ofNanos(delayNanos), task))
+                : Optional.empty();
     }
 
     /** Runs a quick check once a second, until the port is closed. */

@@ -203,6 +203,9 @@ public final class RaftGroup<M> implements AutoCloseable {
      * the state that later commands change. It runs at most once, on a thread of Balsa; with
      * {@link Builder#quickState}, perhaps on the calling one.
      *
+     * <p>On the default executor, linearizable reads that were served together also complete together. If a function or
+     * continuation among them blocks, the other results go on without it, usually after 1 to 2 ms.
+     *
      * @param consistency {@link ReadConsistency#LINEARIZABLE} sees every command that was answered before this call, to
      *     any client of any member; this needs a leader. {@link ReadConsistency#SESSION} sees every command and read
      *     that this object has answered. {@link ReadConsistency#LOCAL} sees the present copy. These two need no leader

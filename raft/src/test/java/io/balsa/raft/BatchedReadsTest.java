@@ -213,6 +213,45 @@ class BatchedReadsTest extends GroupFixture {
     }
 
     @Test
+    void aContinuationMayWaitForLaterLinearizableReads() throws Exception {
+        RaftGroup<Words> group = start(alone());
+        CompletableFuture<Void> gate = hold(group);
+        List<CompletableFuture<Integer>> quick = linearizableReads(group);
+        CompletableFuture<?> waiting = quick.get(READS / 2).thenRun(() -> quick.forEach(CompletableFuture::join));
+
+        gate.complete(null);
+        get(waiting);
+        assertThat(quick).allSatisfy(read -> assertThat(read).isCompletedWithValue(0));
+    }
+
+    @Test
+    void anApplicationsExecutorGetsATaskPerLinearizableRead() throws Exception {
+        ThreadLocal<Object> currentTask = ThreadLocal.withInitial(Object::new);
+        RaftGroup<Words> group = start(alone().executor(task -> new Thread(task).start()));
+        CompletableFuture<Void> gate = hold(group);
+        List<CompletableFuture<Object>> tasks = linearizableReads(group).stream()
+                .map(read -> read.thenApply(size -> currentTask.get()))
+                .toList();
+
+        gate.complete(null);
+        getAll(tasks);
+        assertThat(tasks.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void onlyTheDefaultExecutorGetsResultsTogether() {
+        assertThat(alone().batchesAnswers()).isTrue();
+        assertThat(alone().executor(Runnable::run).batchesAnswers()).isFalse();
+        assertThat(alone().quickContinuations().batchesAnswers()).isFalse();
+    }
+
+    private static List<CompletableFuture<Integer>> linearizableReads(RaftGroup<?> group) {
+        return IntStream.range(0, READS)
+                .mapToObj(i -> group.read(BatchedReadsTest::size))
+                .toList();
+    }
+
+    @Test
     void failuresReachTheExecutorInOrderAndNeedNoSecondTurnOfIt() throws Exception {
         BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
         AtomicBoolean isStuck = new AtomicBoolean();

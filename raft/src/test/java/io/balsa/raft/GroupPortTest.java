@@ -11,7 +11,7 @@ class GroupPortTest {
     void aCheckRunsEachSecondEvenAfterItHasFailed() {
         FakeTimer timer = new FakeTimer();
         AtomicInteger runs = new AtomicInteger();
-        new GroupPort("n1:7101", null, null, null, null, null, null, null, timer, null, null).eachSecond(() -> {
+        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null).eachSecond(() -> {
             if (runs.incrementAndGet() == 1) {
                 throw new OutOfMemoryError("simulated");
             }

@@ -32,4 +32,7 @@ public interface FunctionBatch {
      * by the thread that may access the state.
      */
     int runNext();
+
+    /** Lets each result leave as soon as its function has run, since the functions are slow. The batch must be sealed. */
+    default void split() {}
 }

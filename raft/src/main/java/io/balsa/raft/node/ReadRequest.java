@@ -180,6 +180,11 @@ final class ReadRequest extends Request {
         }
     }
 
+    /** See {@link FunctionBatch#split}. */
+    void splitBatch() {
+        batch.split();
+    }
+
     /** The caller of a read may begin the next one long before the batch ends, and must find capacity for it. */
     private synchronized void releaseOne() {
         if (count > 1 && !isAnswered()) {

@@ -210,7 +210,12 @@ final class StateReads {
                 long beganNanos = nanos;
                 nanos = clock.nanoTime();
                 backlog.countTime(nanos - beganNanos);
-                stride = nanos - beganNanos < QUICK_NANOS ? Math.min(2 * stride, MAX_UNTIMED_FUNCTIONS) : 1;
+                if (nanos - beganNanos < QUICK_NANOS) {
+                    stride = Math.min(2 * stride, MAX_UNTIMED_FUNCTIONS);
+                } else {
+                    stride = 1;
+                    read.splitBatch();
+                }
                 if (backlog.isTurnOver() && read.hasFunction()) {
                     backlog.resumeLater(read);
                     return false;

@@ -3,6 +3,7 @@ package io.balsa.raft.reads;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.engine.BatchCalls;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.hosted.BatchService;
 import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientRequest;
@@ -40,6 +41,9 @@ public final class FunctionReads<M> {
     /** Null unless the state allows concurrent reads. */
     final ConcurrentReads<M> store;
 
+    /** They split late batches. Null if the executor must get each result as a task of its own. */
+    final Loop.Alarms alarms;
+
     final int maxBatchSize;
 
     /** The latest batch of each consistency, which the next read tries to join. */
@@ -49,17 +53,21 @@ public final class FunctionReads<M> {
      * @param client retries, times out and completes the application's reads; it knows only this node
      * @param state returns the current state; called before each function
      * @param store present if the state allows concurrent reads
+     * @param alarms present if the client's executor may get the results of a batch as one task. They must outlive the
+     *     client, and their tasks may block
      */
     public FunctionReads(
             RaftClient client,
             BatchService node,
             Supplier<? extends M> state,
             Optional<ConcurrentReads<M>> store,
+            Optional<Loop.Alarms> alarms,
             int maxPendingReads) {
         this.calls = new BatchCalls(client);
         this.node = node;
         this.state = state;
         this.store = store.orElse(null);
+        this.alarms = alarms.orElse(null);
         this.maxBatchSize = Math.min(MAX_BATCH_SIZE, maxPendingReads / BATCHES_PER_LIMIT);
         for (ReadConsistency consistency : ReadConsistency.values()) {
             latest.put(consistency, new AtomicReference<>());

@@ -95,6 +95,10 @@ class ApplierTest {
 
     /** Admits a batch of functions that each take 6 ms, and note the index that they see. */
     private ReadRequest slowBatch(int functions, List<Long> seen) {
+        return batch(functions, TimeUnit.MILLISECONDS.toNanos(6), seen, () -> {});
+    }
+
+    private ReadRequest batch(int functions, long nanosEach, List<Long> seen, Runnable onSplit) {
         ReadRequest read = read("", 0);
         read.carry(new FunctionBatch() {
             @Override
@@ -109,13 +113,29 @@ class ApplierTest {
 
             @Override
             public int runNext() {
-                nowNanos += TimeUnit.MILLISECONDS.toNanos(6);
+                nowNanos += nanosEach;
                 seen.add(applier.lastApplied());
                 return 0;
+            }
+
+            @Override
+            public void split() {
+                onSplit.run();
             }
         });
         assertThat(table.tryAdmit(read, applier::serve)).isTrue();
         return read;
+    }
+
+    @Test
+    void onlyABatchOfSlowFunctionsIsSplit() {
+        List<String> split = new ArrayList<>();
+        ReadRequest quick = batch(100, 100, new ArrayList<>(), () -> split.add("quick"));
+        ReadRequest slow = batch(100, 20_000, new ArrayList<>(), () -> split.add("slow"));
+        applier.doWork();
+
+        assertThat(List.of(quick, slow)).allMatch(CompletableFuture::isDone);
+        assertThat(split).containsOnly("slow");
     }
 
     @Test

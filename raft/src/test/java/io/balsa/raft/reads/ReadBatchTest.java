@@ -41,6 +41,7 @@ class ReadBatchTest {
                     },
                     () -> "state",
                     Optional.empty(),
+                    Optional.empty(),
                     100);
             CompletableFuture<String> first = reads.read(LOCAL, 0, TIMEOUT_NANOS, state -> state);
             CompletableFuture<String> last = reads.read(LOCAL, 0, TIMEOUT_NANOS, state -> state);

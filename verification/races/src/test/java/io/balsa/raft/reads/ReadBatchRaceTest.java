@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The applier runs the functions of a batch, while the failure of its call completes the reads that are left. */
+/** The applier runs the functions of a batch, while its alarm and the failure of its call pass on the reads. */
 class ReadBatchRaceTest extends RaceTest {
     private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -42,9 +42,10 @@ class ReadBatchRaceTest extends RaceTest {
                 },
                 () -> "state",
                 Optional.empty(),
+                Optional.of(new Timers(threads)::schedule),
                 100);
-        CompletableFuture<String> first = reads.read(ReadConsistency.LOCAL, 0, TIMEOUT_NANOS, state -> state);
-        CompletableFuture<String> last = reads.read(ReadConsistency.LOCAL, 0, TIMEOUT_NANOS, state -> state);
+        CompletableFuture<String> first = reads.read(ReadConsistency.LINEARIZABLE, 0, TIMEOUT_NANOS, state -> state);
+        CompletableFuture<String> last = reads.read(ReadConsistency.LINEARIZABLE, 0, TIMEOUT_NANOS, state -> state);
         FunctionBatch batch = sent.get(0);
         batch.seal();
 

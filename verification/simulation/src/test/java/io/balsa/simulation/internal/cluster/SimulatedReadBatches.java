@@ -142,6 +142,7 @@ public final class SimulatedReadBatches {
                     },
                     () -> this,
                     Optional.empty(),
+                    Optional.of(this::schedule),
                     1_000);
             keepReading();
         }

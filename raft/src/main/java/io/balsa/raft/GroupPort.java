@@ -62,6 +62,7 @@ record GroupPort(
         HostMonitor monitor) {
     private static final FullHeap.Message CHECK_FAILED = new FullHeap.Message(
             Log.of(GroupPort.class), "a check of the groups at {} failed, and runs again in a second");
+    private static final Duration FALLBACK_DELAY = Duration.ofMillis(10);
 
     /**
      * @param beforeSync see {@link GroupDescription#answers}
@@ -118,11 +119,19 @@ record GroupPort(
         return port;
     }
 
-    /** The alarms for {@link FunctionReads}. The port's timer would not do, since a continuation may close the port. */
+    /** The alarms for {@link FunctionReads}. */
     Optional<Loop.Alarms> batchAlarms() {
-        return batchesAnswers
-                ? Optional.of((delayNanos, task) -> ApplicationThreads.schedule(Duration.ofNanos(delayNanos), task))
-                : Optional.empty();
+        return batchesAnswers ? Optional.of(this::setBatchAlarm) : Optional.empty();
+    }
+
+    /** A continuation may close the port and its timer. The shared threads outlive both, but others may block them. */
+    private Runnable setBatchAlarm(long delayNanos, Runnable task) {
+        Runnable cancel = timer.schedule(delayNanos, () -> answers.execute(task));
+        Runnable cancelFallback = ApplicationThreads.schedule(FALLBACK_DELAY.plusNanos(delayNanos), task);
+        return () -> {
+            cancel.run();
+            cancelFallback.run();
+        };
     }
 
     /** Runs a quick check once a second, until the port is closed. */

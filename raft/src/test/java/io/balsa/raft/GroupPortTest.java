@@ -3,10 +3,46 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.FakeTimer;
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.Loop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class GroupPortTest {
+    private static Loop.Alarms batchAlarms(Executor answers, Timer timer) {
+        return new GroupPort("n1:7101", null, null, null, null, null, null, answers, true, timer, null, null)
+                .batchAlarms()
+                .orElseThrow();
+    }
+
+    @Test
+    void theAlarmOfABatchGoesToThePortsOwnExecutor() {
+        FakeTimer timer = new FakeTimer();
+        List<Runnable> tasks = new ArrayList<>();
+        Runnable task = () -> {};
+        Runnable cancel = batchAlarms(tasks::add, timer).schedule(TimeUnit.HOURS.toNanos(1), task);
+
+        timer.advance(TimeUnit.HOURS.toMillis(1));
+        cancel.run();
+        assertThat(tasks).containsExactly(task);
+    }
+
+    @Test
+    void theAlarmOfABatchOutlivesThePortsTimer() {
+        FakeTimer timer = new FakeTimer();
+        CompletableFuture<Void> hasRun = new CompletableFuture<>();
+        timer.close();
+
+        batchAlarms(Runnable::run, timer).schedule(1, () -> hasRun.complete(null));
+        assertThat(hasRun).succeedsWithin(Duration.ofMinutes(1));
+    }
+
     @Test
     void aCheckRunsEachSecondEvenAfterItHasFailed() {
         FakeTimer timer = new FakeTimer();

@@ -33,6 +33,6 @@ public interface FunctionBatch {
      */
     int runNext();
 
-    /** Lets each result leave as soon as its function has run, since the functions are slow. The batch must be sealed. */
+    /** Lets each result of a sealed batch leave as soon as its function has run, since the functions are slow. */
     default void split() {}
 }

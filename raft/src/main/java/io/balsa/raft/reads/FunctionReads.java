@@ -54,7 +54,7 @@ public final class FunctionReads<M> {
      * @param state returns the current state; called before each function
      * @param store present if the state allows concurrent reads
      * @param alarms present if the client's executor may get the results of a batch as one task. They must outlive the
-     *     client, and their tasks may block
+     *     client, and may run a task twice. Their tasks may block
      */
     public FunctionReads(
             RaftClient client,

@@ -52,8 +52,8 @@ final class ReadBatch<M> implements FunctionBatch {
     private volatile int ready;
 
     /**
-     * Whether each result leaves as soon as it is ready. A thread that sets this or raises {@link #ready} then reads the
-     * other field, so at least one of two such threads sees both writes.
+     * Whether each result leaves as soon as it is ready. A thread that sets this or raises {@link #ready} then reads
+     * the other field, so at least one of two such threads sees both writes.
      */
     private volatile boolean isSplit;
 
@@ -252,6 +252,10 @@ final class ReadBatch<M> implements FunctionBatch {
         for (int i = claimReady(); i != NONE; i = claimReady()) {
             completeNow(i, take(i), null);
             int count = i + 1;
+            if (count < size) {
+                // An interrupt was meant for that continuation, and not for the next one.
+                boolean unused = Thread.interrupted();
+            }
             // The clock costs more than a quick continuation, so it is read after 1, 2, 4, ... of them.
             if (Integer.bitCount(count) == 1
                     && calls.nanoTime() - beganNanos > ALLOWANCE_NANOS + count * MAX_NANOS_PER_RESULT) {

@@ -223,6 +223,17 @@ class BatchResultsTest {
     }
 
     @Test
+    void anInterruptDoesNotReachTheNextContinuation() {
+        List<CompletableFuture<Integer>> results = sealedBatch(LINEARIZABLE);
+        CompletableFuture<?> unused = results.get(0).thenRun(Thread.currentThread()::interrupt);
+        CompletableFuture<Boolean> isInterrupted = results.get(1).thenApply(result -> Thread.interrupted());
+        serve();
+        runTasks();
+
+        assertThat(isInterrupted).isCompletedWithValue(false);
+    }
+
+    @Test
     void aCancelledReadLeavesTheOthersAlone() {
         sealedBatch(LINEARIZABLE).get(0).cancel(true);
         serve();

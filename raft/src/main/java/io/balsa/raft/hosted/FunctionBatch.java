@@ -32,7 +32,4 @@ public interface FunctionBatch {
      * by the thread that may access the state.
      */
     int runNext();
-
-    /** Lets each result of a sealed batch leave as soon as its function has run, since the functions are slow. */
-    default void split() {}
 }

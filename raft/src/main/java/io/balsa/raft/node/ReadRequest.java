@@ -35,7 +35,7 @@ final class ReadRequest extends Request {
 
     /**
      * The reads that it stands for. Those that join the batch raise it, one at a time and before the seal. After that,
-     * it falls with each function but the last, under this object's lock, until the request is answered.
+     * it falls as all functions but the last run, under this object's lock, until the request is answered.
      *
      * <p>Joining and sealing take the batch's lock instead, so a thread that has not sealed the batch may see too low a
      * count. That is harmless: it only limits the work of a turn, and capacity is released only after a seal.
@@ -170,9 +170,6 @@ final class ReadRequest extends Request {
     int runFunction() {
         // Only then would it be too late to end the request, since no other function waits behind this one.
         isRunning = batch.remaining() == 1;
-        if (!isRunning) {
-            releaseOne();
-        }
         try {
             return batch.runNext();
         } finally {
@@ -180,16 +177,15 @@ final class ReadRequest extends Request {
         }
     }
 
-    /** See {@link FunctionBatch#split}. */
-    void splitBatch() {
-        batch.split();
-    }
-
-    /** The caller of a read may begin the next one long before the batch ends, and must find capacity for it. */
-    private synchronized void releaseOne() {
-        if (count > 1 && !isAnswered()) {
-            count--;
-            table().releasePart();
+    /**
+     * Releases the capacity of the functions that run next, but not of the batch's last one. The caller of a read may
+     * begin another one long before the batch ends, and must find capacity for it.
+     */
+    synchronized void releaseNext(int functions) {
+        int released = Math.min(functions, Math.min(count, batch.remaining()) - 1);
+        if (released > 0 && !isAnswered()) {
+            count -= released;
+            table().releaseParts(released);
         }
     }
 

@@ -81,9 +81,9 @@ final class RequestTable {
         return true;
     }
 
-    /** Releases the capacity of one part of a request that is here. */
-    void releasePart() {
-        budget.giveBack(1, 0);
+    /** Releases the capacity of some parts of a request that is here. */
+    void releaseParts(int count) {
+        budget.giveBack(count, 0);
     }
 
     /** Counts a request that does not come into this table, and returns its answer. */

@@ -204,18 +204,14 @@ final class StateReads {
             long nanos = clock.nanoTime();
             int stride = 1;
             while (read.hasFunction()) {
+                read.releaseNext(stride);
                 for (int i = 0; i < stride && read.hasFunction(); i++) {
                     backlog.countBytes(read.runFunction());
                 }
                 long beganNanos = nanos;
                 nanos = clock.nanoTime();
                 backlog.countTime(nanos - beganNanos);
-                if (nanos - beganNanos < QUICK_NANOS) {
-                    stride = Math.min(2 * stride, MAX_UNTIMED_FUNCTIONS);
-                } else {
-                    stride = 1;
-                    read.splitBatch();
-                }
+                stride = nanos - beganNanos < QUICK_NANOS ? Math.min(2 * stride, MAX_UNTIMED_FUNCTIONS) : 1;
                 if (backlog.isTurnOver() && read.hasFunction()) {
                     backlog.resumeLater(read);
                     return false;

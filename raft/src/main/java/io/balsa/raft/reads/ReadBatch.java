@@ -32,8 +32,11 @@ final class ReadBatch<M> implements FunctionBatch {
     /** How long results may wait for each other. */
     private static final long SPLIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    // Slower continuations gain from more threads. The allowance covers the wake-up of a caller.
-    private static final long MAX_NANOS_PER_RESULT = TimeUnit.MICROSECONDS.toNanos(4);
+    // Slower functions gain if their continuations run beside them, and slower continuations gain from more threads.
+    private static final long MAX_NANOS_PER_FUNCTION = TimeUnit.MICROSECONDS.toNanos(1);
+    private static final long MAX_NANOS_PER_CONTINUATION = TimeUnit.MICROSECONDS.toNanos(4);
+
+    /** A batch may take this much longer, since it may have to wake a thread. */
     private static final long ALLOWANCE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final int NONE = -1;
@@ -69,7 +72,8 @@ final class ReadBatch<M> implements FunctionBatch {
     /** Decides who may join; null until the call is sent. */
     private LongPredicate admission;
 
-    /** Guarded by the node's access to the state. */
+    // Guarded by the node's access to the state.
+    private long firstFunctionNanos;
     private boolean hasRunLast;
 
     ReadBatch(FunctionReads<M> owner, FunctionRead<M, ?> first, long minIndex, long nowNanos, long timeoutNanos) {
@@ -153,6 +157,9 @@ final class ReadBatch<M> implements FunctionBatch {
         if (read == null) {
             return 0; // The call has just failed.
         }
+        if (next == 0 && size > 1 && !isSplit) {
+            firstFunctionNanos = calls.nanoTime();
+        }
         read.run(owner.state.get());
         if (next == size - 1) {
             hasRunLast = true;
@@ -161,10 +168,17 @@ final class ReadBatch<M> implements FunctionBatch {
         ready = next + 1;
         if (isSplit) {
             passOnReady();
+        } else if (areSlow(next + 1, firstFunctionNanos, MAX_NANOS_PER_FUNCTION)) {
+            split();
         } else if (next == 0) {
             cancelAlarm = setAlarm();
         }
         return 0;
+    }
+
+    /** The clock costs more than a quick function or continuation, so it is read only after 1, 2, 4, ... of them. */
+    private boolean areSlow(int count, long beganNanos, long maxNanosEach) {
+        return Integer.bitCount(count) == 1 && calls.nanoTime() - beganNanos > ALLOWANCE_NANOS + count * maxNanosEach;
     }
 
     private int firstUnserved() {
@@ -191,8 +205,7 @@ final class ReadBatch<M> implements FunctionBatch {
         }
     }
 
-    @Override
-    public void split() {
+    private void split() {
         isSplit = true;
         passOnReady();
     }
@@ -251,14 +264,11 @@ final class ReadBatch<M> implements FunctionBatch {
         long beganNanos = calls.nanoTime();
         for (int i = claimReady(); i != NONE; i = claimReady()) {
             completeNow(i, take(i), null);
-            int count = i + 1;
-            if (count < size) {
+            if (i < size - 1) {
                 // An interrupt was meant for that continuation, and not for the next one.
                 boolean unused = Thread.interrupted();
             }
-            // The clock costs more than a quick continuation, so it is read after 1, 2, 4, ... of them.
-            if (Integer.bitCount(count) == 1
-                    && calls.nanoTime() - beganNanos > ALLOWANCE_NANOS + count * MAX_NANOS_PER_RESULT) {
+            if (areSlow(i + 1, beganNanos, MAX_NANOS_PER_CONTINUATION)) {
                 split();
             }
         }

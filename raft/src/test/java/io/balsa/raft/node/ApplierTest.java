@@ -95,10 +95,10 @@ class ApplierTest {
 
     /** Admits a batch of functions that each take 6 ms, and note the index that they see. */
     private ReadRequest slowBatch(int functions, List<Long> seen) {
-        return batch(functions, TimeUnit.MILLISECONDS.toNanos(6), seen, () -> {});
+        return batch(functions, seen, () -> nowNanos += TimeUnit.MILLISECONDS.toNanos(6));
     }
 
-    private ReadRequest batch(int functions, long nanosEach, List<Long> seen, Runnable onSplit) {
+    private ReadRequest batch(int functions, List<Long> seen, Runnable function) {
         ReadRequest read = read("", 0);
         read.carry(new FunctionBatch() {
             @Override
@@ -113,14 +113,9 @@ class ApplierTest {
 
             @Override
             public int runNext() {
-                nowNanos += nanosEach;
+                function.run();
                 seen.add(applier.lastApplied());
                 return 0;
-            }
-
-            @Override
-            public void split() {
-                onSplit.run();
             }
         });
         assertThat(table.tryAdmit(read, applier::serve)).isTrue();
@@ -128,14 +123,14 @@ class ApplierTest {
     }
 
     @Test
-    void onlyABatchOfSlowFunctionsIsSplit() {
-        List<String> split = new ArrayList<>();
-        ReadRequest quick = batch(100, 100, new ArrayList<>(), () -> split.add("quick"));
-        ReadRequest slow = batch(100, 20_000, new ArrayList<>(), () -> split.add("slow"));
+    void quickFunctionsAreReleasedInGroupsBeforeTheyRunAndTheLastOneAfterwards() {
+        List<Integer> counted = new ArrayList<>();
+        ReadRequest batch = batch(10, new ArrayList<>(), () -> counted.add(table.count()));
         applier.doWork();
 
-        assertThat(List.of(quick, slow)).allMatch(CompletableFuture::isDone);
-        assertThat(split).containsOnly("slow");
+        assertThat(counted).containsExactly(9, 7, 7, 3, 3, 3, 3, 1, 1, 1);
+        assertThat(batch).isDone();
+        assertThat(table.count()).isZero();
     }
 
     @Test

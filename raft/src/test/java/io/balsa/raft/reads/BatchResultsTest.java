@@ -189,6 +189,21 @@ class BatchResultsTest {
     }
 
     @Test
+    void aSlowFunctionSplitsTheBatchBeforeTheAlarm() {
+        CompletableFuture<String> slow = reads.read(LINEARIZABLE, 0, TIMEOUT_NANOS, state -> {
+            clock.stall(1);
+            return state;
+        });
+        CompletableFuture<Integer> last = read(LINEARIZABLE, 1);
+        batch.seal();
+        runFunctions(1);
+        runTasks();
+
+        assertThat(slow).isCompletedWithValue("state");
+        assertThat(last).isNotDone();
+    }
+
+    @Test
     void slowContinuationsSplitTheBatchBeforeTheAlarm() {
         CompletableFuture<?> unused = sealedBatch(LINEARIZABLE).get(0).thenRun(() -> clock.stall(1));
         serve();

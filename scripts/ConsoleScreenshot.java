@@ -1,4 +1,4 @@
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.http.api.HttpApi;

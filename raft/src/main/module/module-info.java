@@ -32,6 +32,11 @@ module io.balsa.raft {
     exports io.balsa.raft.threads;
     exports io.balsa.raft.tls;
     // The parts of a node, for Balsa's own modules.
+    exports io.balsa.raft.internal.peers to
+            io.balsa.cap,
+            io.balsa.simulation,
+            io.balsa.spring,
+            io.balsa.statemachine;
     exports io.balsa.raft.network.client to
             io.balsa.cap,
             io.balsa.simulation,

@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.backup.HostRestores;
 import io.balsa.raft.catalog.CatalogCalls;
 import io.balsa.raft.catalog.CatalogHost;
@@ -13,6 +12,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.logging.RepeatedFailure;

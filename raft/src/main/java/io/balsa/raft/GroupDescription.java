@@ -1,13 +1,13 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.wire.ClientPurpose;

@@ -1,7 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
@@ -11,6 +9,8 @@ import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;

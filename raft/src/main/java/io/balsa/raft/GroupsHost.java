@@ -1,7 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.assembly.DirectoryMarks;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeData;
@@ -27,6 +25,8 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.Hosting;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.network.client.NettyRaftService;

@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;

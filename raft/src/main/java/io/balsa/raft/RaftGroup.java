@@ -1,7 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.OpenParts;
@@ -10,6 +8,8 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;

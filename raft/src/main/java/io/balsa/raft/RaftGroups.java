@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.ManualStarts;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.StateMachine;

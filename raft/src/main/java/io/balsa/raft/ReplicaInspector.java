@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostCalls;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.server.GroupSummary;

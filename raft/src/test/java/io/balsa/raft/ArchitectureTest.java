@@ -11,8 +11,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.balsa.testrules.PackageOrder.layered;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -51,6 +49,7 @@ class ArchitectureTest {
     private static final String PLACEMENT = ROOT + ".placement";
     private static final String CLIENT = ROOT + ".client";
     private static final String ADAPTER = ROOT + ".adapter";
+    private static final String PEERS = ROOT + ".internal.peers";
     private static final String STORAGE = ROOT + ".storage";
     private static final String FILES = ROOT + ".files";
     private static final String NETWORK = ROOT + ".network";
@@ -181,21 +180,12 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(SESSIONS, CORE, SESSIONS);
 
-    /** They only call what has the same name in {@code port}, {@code storage} or {@code network}. */
-    private static final DescribedPredicate<JavaClass> OPENS_FOR_APPLICATIONS = describe(
-            "opens something for applications",
-            type -> type.getPackageName().equals(ADAPTER)
-                    && type.getDirectDependenciesFromSelf().stream()
-                            .map(Dependency::getTargetClass)
-                            .anyMatch(resideInAnyPackage(PORT, STORAGE + "..", NETWORK + "..")));
-
     @ArchTest
-    static final ArchRule BALSA_USES_ONLY_VALUES_OF_THE_ADAPTERS =
-            noClasses().that(not(resideInAPackage(ADAPTER))).should().dependOnClassesThat(OPENS_FOR_APPLICATIONS);
+    static final ArchRule PEERS_ARE_ONLY_VALUES = ours(PEERS, CORE, ADAPTER, PEERS);
 
     @ArchTest
     static final ArchRule STORAGE_KNOWS_NO_NETWORK =
-            ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, FILES, STORAGE);
+            ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, PEERS, FILES, STORAGE);
 
     /** The package itself has the released keys, and so the encryption. */
     @ArchTest
@@ -207,7 +197,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE =
-            ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE + ".metadata", PROTO, TLS, HEAP, LIBRARIES, NETWORK);
+            ours(NETWORK, CORE, PORT, HEALTH, PEERS, STORAGE + ".metadata", PROTO, TLS, HEAP, LIBRARIES, NETWORK);
 
     /** Servers forward requests as clients, and the port for peers also serves the clients of groups. */
     @ArchTest
@@ -227,8 +217,8 @@ class ArchitectureTest {
             ours(MEMORY, CORE, PORT, STORAGE + ".log", STORAGE + ".snapshot", MEMORY);
 
     @ArchTest
-    static final ArchRule ASSEMBLY_KNOWS_NO_CLIENT =
-            ours(ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, STORAGE, NETWORK, MEMORY, MEMBERS, HEAP, ASSEMBLY);
+    static final ArchRule ASSEMBLY_KNOWS_NO_CLIENT = ours(
+            ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, PEERS, STORAGE, NETWORK, MEMORY, MEMBERS, HEAP, ASSEMBLY);
 
     /** That package is for applications. */
     @ArchTest
@@ -293,9 +283,7 @@ class ArchitectureTest {
                     if (!name.startsWith(ROOT + ".")) {
                         return SliceIdentifier.ignore();
                     }
-                    return OPENS_FOR_APPLICATIONS.test(type.getEnclosingClass().orElse(type))
-                            ? SliceIdentifier.of("what opens something for applications")
-                            : SliceIdentifier.of(name.substring(ROOT.length() + 1));
+                    return SliceIdentifier.of(name.substring(ROOT.length() + 1));
                 }
 
                 @Override

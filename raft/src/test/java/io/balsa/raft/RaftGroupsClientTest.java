@@ -4,8 +4,8 @@ import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

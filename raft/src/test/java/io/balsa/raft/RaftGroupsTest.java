@@ -4,7 +4,7 @@ import static io.balsa.raft.Words.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.directory.DataDirectory;
 import io.balsa.raft.storage.store.StoreDirectory;

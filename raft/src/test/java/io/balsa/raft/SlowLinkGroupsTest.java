@@ -2,10 +2,10 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.FaultyProxy;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.tls.TestCertificates;

@@ -1,7 +1,7 @@
 package io.balsa.spring;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.spring.internal.node.AutoMode;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.balsa.raft.assembly;
 
 import io.balsa.raft.adapter.DataDirectoryException;
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.SchedulingPool;

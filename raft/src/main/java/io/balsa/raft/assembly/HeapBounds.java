@@ -1,6 +1,6 @@
 package io.balsa.raft.assembly;
 
-import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.network.connection.ProcessLimits;
 import io.balsa.raft.network.server.ServiceLimits;
 import io.balsa.raft.node.RaftOptions;

@@ -1,6 +1,6 @@
 package io.balsa.raft.assembly;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.storage.metadata.OwnListEntry;

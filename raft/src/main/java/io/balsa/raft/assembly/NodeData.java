@@ -2,9 +2,9 @@ package io.balsa.raft.assembly;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.heap.PrimitiveTables;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.NetworkLibraries;
 import io.balsa.raft.port.HardStateStorage;

@@ -1,6 +1,6 @@
 package io.balsa.raft.assembly;
 
-import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;

@@ -1,9 +1,9 @@
 package io.balsa.raft.assembly;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.Clock;

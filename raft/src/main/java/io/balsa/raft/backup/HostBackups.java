@@ -1,9 +1,9 @@
 package io.balsa.raft.backup;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.files.PortableNames;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.backup.BackupFile;

@@ -25,14 +25,8 @@ import java.util.function.UnaryOperator;
  * together; close the host before them. The process keeps running until the host is closed, also after {@code main} has returned.
  * Thread-safe.
  *
- * <p>{@code io.balsa.raft.RaftGroups} makes a host with its log and its port, and marks its data as described below. Use this class only for
- * other logs or networks.
- *
- * <p>The peers refuse an old copy of this process's data only if the data is marked. The application must do that: {@link
- * io.balsa.raft.adapter.NodeIdentity#ofThisRun(String, NodeId, io.balsa.raft.adapter.MarkedDirectory, String)} marks a data directory
- * at each start. Once a minute, {@link io.balsa.raft.adapter.DataDirectory#addMark} and {@link
- * io.balsa.raft.adapter.NettyGroupTransports#marked} do the same for copies that are made while the process runs. One directory stands
- * for those of all groups, so they are copied and restored together.
+ * <p>{@code io.balsa.raft.RaftGroups} makes a host with its log and its port, and marks its data, so that peers reject
+ * an old copy of it. Use this class only for other logs or networks.
  */
 public final class RaftHost implements AutoCloseable {
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();

@@ -2,8 +2,8 @@ package io.balsa.raft.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.balsa.raft.node;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;

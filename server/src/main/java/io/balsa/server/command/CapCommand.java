@@ -2,8 +2,8 @@ package io.balsa.server.command;
 
 import io.balsa.cap.CapCommands;
 import io.balsa.cap.CapReport;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;

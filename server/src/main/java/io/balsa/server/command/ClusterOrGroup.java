@@ -1,7 +1,7 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.balsa.server.command;
 
 import io.balsa.cap.CapService;
 import io.balsa.cap.CapState;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.ReplicaService;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.ClientCluster;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;

@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
 import io.balsa.cap.DefaultLevelService;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.ClientCluster;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.RaftConnection;

@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.server.CommandFailure;

@@ -1,9 +1,9 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.server.GroupSummary;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.CommandFailure;

@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;

@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.connection.PinnedHost;
 import io.balsa.raft.port.DaemonThreads;
 import java.net.InetAddress;

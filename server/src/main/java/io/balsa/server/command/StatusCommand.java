@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
 import io.balsa.cap.CapReport;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;

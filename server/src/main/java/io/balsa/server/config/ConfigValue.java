@@ -1,8 +1,8 @@
 package io.balsa.server.config;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.DurationFormat;
 import io.balsa.server.TextFiles;
 import io.balsa.server.UserPath;

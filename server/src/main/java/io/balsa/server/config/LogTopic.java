@@ -17,7 +17,7 @@ public enum LogTopic {
     /** Connections of nodes and clients. */
     NETWORK("io.balsa.raft.network", "io.balsa.raft.tls"),
     /** The log, snapshots and other files. */
-    STORAGE("io.balsa.raft.adapter", "io.balsa.raft.storage"),
+    STORAGE("io.balsa.raft.storage"),
     /** Locks, sessions and key-values. */
     LOCKS("io.balsa.lock", "io.balsa.statemachine"),
     /** Services and their health. */

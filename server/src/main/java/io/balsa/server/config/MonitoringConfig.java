@@ -1,6 +1,6 @@
 package io.balsa.server.config;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

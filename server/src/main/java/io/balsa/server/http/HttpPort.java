@@ -1,6 +1,6 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.pools.QueuingPool;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.MemoryBudget;

@@ -2,7 +2,6 @@ package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
@@ -10,6 +9,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.LeaderWarmup;
 import io.balsa.raft.health.ValidatorProbe;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import java.util.List;

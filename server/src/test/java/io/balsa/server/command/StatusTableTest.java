@@ -2,11 +2,11 @@ package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemoryUse;

@@ -3,8 +3,8 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.server.config.MonitoringConfig;

@@ -2,7 +2,7 @@ package io.balsa.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.http.api.HttpPorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;

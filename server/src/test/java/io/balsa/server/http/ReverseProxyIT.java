@@ -3,8 +3,8 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Browser;

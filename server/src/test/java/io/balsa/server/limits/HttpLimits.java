@@ -4,8 +4,8 @@ import static io.balsa.server.limits.RequestLimits.MIB;
 import static io.balsa.server.limits.RequestLimits.putKeys;
 import static io.balsa.server.limits.RequestLimits.putOf;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.ArrayList;

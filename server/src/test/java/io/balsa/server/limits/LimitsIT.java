@@ -3,8 +3,8 @@ package io.balsa.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.MemoryBudget;

@@ -1,7 +1,7 @@
 package io.balsa.server.node;
 
 import io.balsa.cap.CapStart;
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.Cli;

@@ -3,12 +3,9 @@ package io.balsa.server.released;
 import static io.balsa.server.released.ApiListing.membersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.FileHardStateStorage;
-import io.balsa.raft.adapter.FileSnapshotStorage;
 import io.balsa.server.support.ExportedTypes;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Programs that were compiled against a released version link to this one. The file {@code api.txt} has the {@link ExportedTypes} of a release,
@@ -153,16 +149,6 @@ class ReleasedApiTest {
         assertThat(exported.stream().filter(type -> !listed.contains(type)))
                 .as("types that the list of %s omits; server/target/api.txt has all", Release.LATEST)
                 .isEmpty();
-    }
-
-    /** A method without forwarding would silently be the default one of the interface. */
-    @ParameterizedTest
-    @ValueSource(classes = {FileHardStateStorage.class, FileSnapshotStorage.class})
-    @SuppressWarnings("deprecation")
-    void theStoragesOfADataDirectoryForwardEachMethod(Class<?> storage) {
-        for (Method method : storage.getInterfaces()[0].getDeclaredMethods()) {
-            assertThat(storage.getDeclaredMethods()).extracting(Method::getName).contains(method.getName());
-        }
     }
 
     /** An added constructor keeps the callers of a record linking, but a record pattern names each component. */

@@ -7,8 +7,8 @@ import static io.balsa.statemachine.transaction.Transactions.put;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;

@@ -2,7 +2,7 @@ package io.balsa.server.support;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

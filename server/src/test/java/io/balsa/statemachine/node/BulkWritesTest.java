@@ -4,11 +4,11 @@ import static io.balsa.statemachine.node.HeldCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.memory.MovableClock;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;

@@ -1,12 +1,12 @@
 package io.balsa.statemachine.client;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ClientMachines;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.ClientCluster;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;

@@ -1,8 +1,5 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.NodeSettings;
@@ -12,6 +9,9 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.health.HostUsage;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.peer.NettyTransport;

@@ -1,6 +1,5 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
@@ -11,6 +10,7 @@ import io.balsa.raft.client.Timer;
 import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.client.engine.SharedState;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;

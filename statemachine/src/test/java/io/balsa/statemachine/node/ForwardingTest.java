@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;

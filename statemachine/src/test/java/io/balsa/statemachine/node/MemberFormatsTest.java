@@ -3,7 +3,6 @@ package io.balsa.statemachine.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
@@ -11,6 +10,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.DataDirectoryException;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.adapter.MissingRuntimeFlagsException;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.storage.log.RuntimeFlags;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;

@@ -1,6 +1,6 @@
 package io.balsa.raft.network.client;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.Credentials;
 
 /** Explains to users why a server does not know them, and the way out. */

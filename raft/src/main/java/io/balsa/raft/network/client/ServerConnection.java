@@ -1,6 +1,6 @@
 package io.balsa.raft.network.client;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.ConnectFailure;
 import io.balsa.raft.network.connection.ConnectionPipeline;

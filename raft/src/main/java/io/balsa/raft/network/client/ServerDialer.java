@@ -1,8 +1,8 @@
 package io.balsa.raft.network.client;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.RefusalLog;

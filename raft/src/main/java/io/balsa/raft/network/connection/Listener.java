@@ -1,6 +1,6 @@
 package io.balsa.raft.network.connection;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

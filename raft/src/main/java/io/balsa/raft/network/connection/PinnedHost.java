@@ -1,6 +1,6 @@
 package io.balsa.raft.network.connection;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 

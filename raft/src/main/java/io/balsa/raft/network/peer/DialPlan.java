@@ -1,6 +1,6 @@
 package io.balsa.raft.network.peer;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.Backoff;
 import java.net.InetAddress;
 import java.util.ArrayDeque;

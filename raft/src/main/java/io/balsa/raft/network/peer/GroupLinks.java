@@ -1,6 +1,6 @@
 package io.balsa.raft.network.peer;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.PendingRequest;
 import io.balsa.raft.network.client.RaftConnection;

@@ -1,7 +1,7 @@
 package io.balsa.raft.network.peer;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

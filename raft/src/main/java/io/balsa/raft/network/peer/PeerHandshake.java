@@ -1,9 +1,9 @@
 package io.balsa.raft.network.peer;
 
 import com.google.protobuf.ByteString;
-import io.balsa.raft.adapter.Lineage;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.network.wire.Handshake;
 import io.balsa.raft.network.wire.MalformedFrameException;
 import io.balsa.raft.network.wire.ProtocolVersions;

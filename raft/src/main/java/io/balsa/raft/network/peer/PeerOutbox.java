@@ -1,10 +1,10 @@
 package io.balsa.raft.network.peer;
 
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.heap.CoalescedTask;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.wire.FrameDecoder;
 import io.balsa.raft.network.wire.PeerCodec;

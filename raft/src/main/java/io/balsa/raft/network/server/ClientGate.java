@@ -1,7 +1,7 @@
 package io.balsa.raft.network.server;
 
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.network.connection.ConnectionPipeline;
 import io.balsa.raft.network.connection.HandshakeAcceptor;
 import io.balsa.raft.network.connection.HandshakeAcceptor.Decision;

@@ -1,6 +1,6 @@
 package io.balsa.raft.network.server;
 
-import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.ConnectionPipeline;
 import io.balsa.raft.network.connection.HandshakeAcceptor;

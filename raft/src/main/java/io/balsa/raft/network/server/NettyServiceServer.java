@@ -1,7 +1,7 @@
 package io.balsa.raft.network.server;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.ConnectionPipeline;
 import io.balsa.raft.network.connection.HandshakeAcceptor;

@@ -6,7 +6,6 @@ import static io.balsa.raft.network.wire.FrameChecks.require;
 import static io.balsa.raft.network.wire.Frames.wrap;
 
 import com.google.protobuf.CodedOutputStream;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
@@ -14,6 +13,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;

@@ -1,10 +1,10 @@
 package io.balsa.raft.network.wire;
 
 import com.google.protobuf.ByteString;
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;

@@ -1,12 +1,12 @@
 package io.balsa.raft.storage.directory;
 
 import io.balsa.raft.adapter.DataDirectoryException;
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.adapter.MarkedDirectory;
 import io.balsa.raft.adapter.MissingRuntimeFlagsException;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
+import io.balsa.raft.internal.peers.MarkedDirectory;
 import io.balsa.raft.port.GroupNames;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;

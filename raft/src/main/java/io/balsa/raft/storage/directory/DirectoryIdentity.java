@@ -2,8 +2,8 @@ package io.balsa.raft.storage.directory;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.storage.DataEncryption;
 import io.balsa.raft.storage.KeyUses;

@@ -2,11 +2,11 @@ package io.balsa.raft.storage.directory;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;

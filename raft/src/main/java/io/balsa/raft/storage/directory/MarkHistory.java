@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.directory;
 
-import io.balsa.raft.adapter.Lineage;
+import io.balsa.raft.internal.peers.Lineage;
 
 /**
  * Decides when a data directory gets another mark.

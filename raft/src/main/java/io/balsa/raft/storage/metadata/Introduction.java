@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.metadata;
 
-import io.balsa.raft.adapter.Lineage;
+import io.balsa.raft.internal.peers.Lineage;
 
 /**
  * What a server tells about its data directory when a connection begins.

@@ -1,7 +1,7 @@
 package io.balsa.raft.storage.metadata;
 
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.files.DurableFiles;
 import io.balsa.raft.storage.files.LinesFile;

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.metadata;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.storage.files.LinesFile;
 import io.balsa.raft.storage.files.Syncer;

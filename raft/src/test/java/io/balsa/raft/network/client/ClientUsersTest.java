@@ -3,9 +3,9 @@ package io.balsa.raft.network.client;
 import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.network.Doorkeeper;
 import io.balsa.raft.network.Patience;

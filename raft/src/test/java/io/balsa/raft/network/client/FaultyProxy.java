@@ -1,6 +1,6 @@
 package io.balsa.raft.network.client;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.DaemonThreads;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -2,8 +2,8 @@ package io.balsa.raft.network.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.CapturedLog;
 import io.balsa.raft.network.connection.Listener;
 import io.balsa.raft.network.connection.NetworkThreads;

@@ -2,7 +2,7 @@ package io.balsa.raft.network.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;

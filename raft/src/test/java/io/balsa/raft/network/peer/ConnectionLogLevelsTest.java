@@ -3,13 +3,13 @@ package io.balsa.raft.network.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.logging.CapturedLog;
 import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.network.connection.Listener;

@@ -2,8 +2,8 @@ package io.balsa.raft.network.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.Backoff;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -3,13 +3,13 @@ package io.balsa.raft.network.peer;
 import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.network.RawConnection;
 import io.balsa.raft.port.GroupTransports;

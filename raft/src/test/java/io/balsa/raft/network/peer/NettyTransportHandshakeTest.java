@@ -4,14 +4,14 @@ import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.Lineage;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.Lineage;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.network.RawConnection;

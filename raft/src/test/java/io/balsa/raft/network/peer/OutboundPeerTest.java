@@ -2,10 +2,10 @@ package io.balsa.raft.network.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.RefusalLog;

@@ -3,9 +3,9 @@ package io.balsa.raft.network.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.raft.adapter.Lineage;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.network.RawConnection;
 import io.balsa.raft.network.connection.HandshakeAcceptor.Decision;
 import io.balsa.raft.network.wire.ProtocolVersions;

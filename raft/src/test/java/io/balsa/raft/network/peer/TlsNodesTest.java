@@ -5,11 +5,11 @@ import static io.balsa.raft.tls.TestCertificates.NEXT_YEAR;
 import static io.balsa.raft.tls.TestCertificates.YESTERDAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
+import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.logging.WarningGrace;
 import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.network.connection.NetworkThreads;

@@ -4,9 +4,9 @@ import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.network.FakeService;
 import io.balsa.raft.network.RawConnection;
 import io.balsa.raft.network.client.NettyRaftService;

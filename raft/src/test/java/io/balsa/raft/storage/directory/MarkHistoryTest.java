@@ -2,8 +2,8 @@ package io.balsa.raft.storage.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.balsa.raft.storage.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.adapter.Lineage;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.directory.DataDirectory;
 import io.balsa.raft.storage.files.Syncer;

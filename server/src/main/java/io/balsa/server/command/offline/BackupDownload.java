@@ -1,10 +1,10 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.backup.BackupTransfer;
 import io.balsa.raft.backup.BackupTransfer.NotSentException;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;

@@ -1,8 +1,8 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.files.PortableNames;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.storage.backup.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;

@@ -1,6 +1,6 @@
 package io.balsa.server.http.api;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.http.Api;
 import io.balsa.server.http.Monitoring;

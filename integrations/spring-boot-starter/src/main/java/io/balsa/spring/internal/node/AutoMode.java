@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.node;
 
-import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.Launch;

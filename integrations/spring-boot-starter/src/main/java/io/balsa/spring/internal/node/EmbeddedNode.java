@@ -1,9 +1,9 @@
 package io.balsa.spring.internal.node;
 
 import io.balsa.raft.adapter.DataDirectoryException;
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;

@@ -1,8 +1,8 @@
 package io.balsa.spring.internal.node;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.storage.directory.StoppedNode;

@@ -1,6 +1,6 @@
 package io.balsa.raft.network.server;
 
-import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.network.connection.HandshakeAcceptor;
 import io.balsa.raft.network.connection.RefusalLog;
 import io.balsa.raft.network.connection.Tls;

@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.adapter.Lineage;
+import io.balsa.raft.internal.peers.Lineage;
 import org.junit.jupiter.api.Test;
 
 /** Old copies of data directories, in histories that take too many faults for a seed of the usual duration. */

@@ -1,5 +1,6 @@
-package io.balsa.raft.adapter;
+package io.balsa.raft.internal.peers;
 
+import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.NodeId;
 import java.security.SecureRandom;
 import java.util.HexFormat;

@@ -1,4 +1,4 @@
-package io.balsa.raft.adapter;
+package io.balsa.raft.internal.peers;
 
 import java.util.Objects;
 

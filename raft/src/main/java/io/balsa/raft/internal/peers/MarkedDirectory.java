@@ -1,4 +1,6 @@
-package io.balsa.raft.adapter;
+package io.balsa.raft.internal.peers;
+
+import io.balsa.raft.adapter.DataDirectoryException;
 
 /** A data directory that other servers can tell from its copies. */
 public interface MarkedDirectory {

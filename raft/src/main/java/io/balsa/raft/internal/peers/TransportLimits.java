@@ -1,7 +1,7 @@
-package io.balsa.raft.adapter;
+package io.balsa.raft.internal.peers;
 
 /**
- * The limits of {@link NettyGroupTransports}.
+ * The limits of the connections between servers.
  *
  * @param maxFrameBytes the largest message; must exceed the largest command plus the bytes that one message batches
  * @param maxQueuedMessages the largest number of messages that wait for one peer

@@ -1,4 +1,4 @@
-package io.balsa.raft.adapter;
+package io.balsa.raft.internal.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.raft.client.Durations;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -13,12 +14,12 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     public Duration convert(String text) {
         Duration duration;
         try {
-            duration = DurationFormat.parse(text);
+            duration = Durations.parse(text);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
         }
         if (duration.compareTo(LONGEST) > 0) {
-            throw new TypeConversionException("'" + text + "' is more than " + DurationFormat.format(LONGEST));
+            throw new TypeConversionException("'" + text + "' is more than " + Durations.text(LONGEST));
         }
         return duration;
     }

@@ -1,7 +1,7 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.client.Durations;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -20,7 +20,7 @@ final class AcquireOptions {
     }
 
     CommandFailure notAcquired(String name) {
-        String when = waitTime.isZero() ? "" : " within " + DurationFormat.format(waitTime);
+        String when = waitTime.isZero() ? "" : " within " + Durations.text(waitTime);
         return new CommandFailure(ExitCode.LOCK_NOT_ACQUIRED, "lock '" + name + "' was not free" + when);
     }
 }

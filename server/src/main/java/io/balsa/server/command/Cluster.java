@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import io.balsa.cap.CapClient;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
@@ -18,7 +19,6 @@ import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.network.wire.ServerKind;
 import io.balsa.raft.port.Credentials;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.Session;
@@ -309,8 +309,7 @@ public class Cluster {
         if (ttl.compareTo(shortest) < 0) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--ttl: must be at least " + DurationFormat.format(shortest) + ", not "
-                            + DurationFormat.format(ttl));
+                    "--ttl: must be at least " + Durations.text(shortest) + ", not " + Durations.text(ttl));
         }
         return ttl;
     }

@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.server.DurationFormat;
+import io.balsa.raft.health.HealthText;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.LockJson;
 import io.balsa.statemachine.session.LockInfo;
@@ -53,7 +53,7 @@ final class LockListCommand extends ClusterCommand {
                 lock.name(),
                 mode(lock),
                 Long.toString(holder.id().session()),
-                DurationFormat.round(holder.held()),
+                HealthText.round(holder.held()),
                 Long.toString(holder.id().token()),
                 Integer.toString(lock.waiterCount()),
                 holder.clientName() + others);

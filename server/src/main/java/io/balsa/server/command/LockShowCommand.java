@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.server.DurationFormat;
+import io.balsa.raft.health.HealthText;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.LockJson;
 import io.balsa.statemachine.session.LockInfo;
@@ -42,8 +42,8 @@ final class LockShowCommand extends ClusterCommand {
                     "held by %s, session %d, for %s, at most %s more",
                     holder.clientName(),
                     holder.id().session(),
-                    DurationFormat.round(holder.held()),
-                    DurationFormat.round(holder.remaining())));
+                    HealthText.round(holder.held()),
+                    HealthText.round(holder.remaining())));
             lines.add("  token " + holder.id().token() + ", lease " + holder.id());
             if (holder.count() > 1) {
                 lines.add("  acquired " + holder.count() + " times");
@@ -56,7 +56,7 @@ final class LockShowCommand extends ClusterCommand {
         addRest(lock.holderCount() - lock.holders().size(), "hold it", lines);
         for (LockInfo.Waiter waiter : lock.waiters()) {
             String since = waiter.waiting()
-                    .map(waiting -> ", for " + DurationFormat.round(waiting))
+                    .map(waiting -> ", for " + HealthText.round(waiting))
                     .orElse("");
             lines.add(String.format(
                     Locale.ROOT,
@@ -65,7 +65,7 @@ final class LockShowCommand extends ClusterCommand {
                     waiter.session(),
                     wish(waiter),
                     since,
-                    DurationFormat.round(waiter.remaining())));
+                    HealthText.round(waiter.remaining())));
             addData(waiter.data(), lines);
         }
         addRest(lock.waiterCount() - lock.waiters().size(), "wait", lines);

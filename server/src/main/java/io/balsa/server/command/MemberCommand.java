@@ -5,11 +5,11 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthText;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.Subcommands;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.MemberJson;
@@ -311,7 +311,7 @@ public final class MemberCommand {
                         MemberJson.modeOf(progress),
                         Long.toString(progress.matchIndex()),
                         progress.caughtUp() ? "yes" : "no",
-                        DurationFormat.round(Duration.ofMillis(progress.silentMillis()))))
+                        HealthText.round(Duration.ofMillis(progress.silentMillis()))))
                 .orElse(List.of(id.toString(), role, address, "-", "-", "-", "-"));
     }
 }

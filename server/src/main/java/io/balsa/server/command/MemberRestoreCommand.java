@@ -4,10 +4,10 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthText;
 import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonObject;
 import java.time.Duration;
@@ -141,7 +141,7 @@ final class MemberRestoreCommand extends OperatorCommand {
 
     private static String describe(NodeId former, NodeStatus leader) {
         Duration silent = Duration.ofMillis(silentMillis(former, leader));
-        return former + " has not answered for " + DurationFormat.round(silent)
+        return former + " has not answered for " + HealthText.round(silent)
                 + "; once it is restored, the cluster refuses its former data";
     }
 

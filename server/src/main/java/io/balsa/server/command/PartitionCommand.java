@@ -4,8 +4,8 @@ import io.balsa.lock.partition.GroupChanges;
 import io.balsa.lock.partition.GroupChanges.Change;
 import io.balsa.lock.partition.GroupKeys;
 import io.balsa.lock.partition.GroupReport;
+import io.balsa.raft.health.HealthText;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
 import io.balsa.server.json.JsonObject;
@@ -124,7 +124,7 @@ public final class PartitionCommand {
                         instance.id(),
                         instance.state()
                                 + instance.remaining()
-                                        .map(rest -> ", " + DurationFormat.round(rest) + " left")
+                                        .map(rest -> ", " + HealthText.round(rest) + " left")
                                         .orElse(""),
                         instance.owned(),
                         instance.count())));

@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.PerfClients.Kind;
 import io.balsa.server.json.JsonObject;
@@ -101,8 +101,8 @@ public final class PerfCommand extends ClusterCommand {
             }
             kinds.forEach(clients::prepare);
             try (Signals signals = Signals.handle(signal -> stoppedBy = Optional.of(signal))) {
-                output.note("measuring " + rate + " operations per second for " + DurationFormat.format(duration)
-                        + ", under " + ownPrefix);
+                output.note("measuring " + rate + " operations per second for " + Durations.text(duration) + ", under "
+                        + ownPrefix);
                 measureAll(clients);
             }
             return report(ownPrefix);

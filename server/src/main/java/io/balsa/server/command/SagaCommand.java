@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.health.HealthText;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
 import io.balsa.server.json.JsonObject;
@@ -89,7 +89,7 @@ public final class SagaCommand {
 
     private static String ago(Instant time) {
         Duration since = Duration.between(time, SystemClock.INSTANCE.timeOfDay());
-        return DurationFormat.round(since.isNegative() ? Duration.ZERO : since);
+        return HealthText.round(since.isNegative() ? Duration.ZERO : since);
     }
 
     /** The argument that names a saga. */

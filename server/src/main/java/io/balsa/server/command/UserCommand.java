@@ -1,7 +1,8 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.health.HealthText;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
 import io.balsa.server.json.JsonObject;
@@ -196,7 +197,7 @@ public final class UserCommand {
             try {
                 Duration duration = DAYS.matcher(text).matches()
                         ? Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)))
-                        : DurationFormat.parse(text);
+                        : Durations.parse(text);
                 return Cluster.positive("--expires", duration);
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
@@ -213,9 +214,7 @@ public final class UserCommand {
         tokens.forEach(token -> rows.add(List.of(
                 Long.toString(token.id()),
                 token.user(),
-                token.remaining()
-                        .map(rest -> "in " + DurationFormat.round(rest))
-                        .orElse("never"))));
+                token.remaining().map(rest -> "in " + HealthText.round(rest)).orElse("never"))));
         output.print(Map.of("tokens", tokens.stream().map(UserCommand::json).toList()), Output.table(rows));
     }
 

@@ -1,9 +1,9 @@
 package io.balsa.server.config;
 
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.TextFiles;
 import io.balsa.server.UserPath;
 import java.io.IOException;
@@ -221,12 +221,12 @@ record ConfigValue(Path file, int line, String path, String written, String text
     Duration duration() {
         Duration duration;
         try {
-            duration = DurationFormat.parse(text);
+            duration = Durations.parse(text);
         } catch (IllegalArgumentException e) {
             throw wrong(e.getMessage());
         }
         if (duration.isZero() || duration.compareTo(MAX_DURATION) > 0) {
-            throw wrong("'" + text + "' is out of range; expected 1ms to " + DurationFormat.format(MAX_DURATION));
+            throw wrong("'" + text + "' is out of range; expected 1ms to " + Durations.text(MAX_DURATION));
         }
         return duration;
     }

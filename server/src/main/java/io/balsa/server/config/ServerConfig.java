@@ -6,11 +6,11 @@ import io.balsa.cap.CapOptions;
 import io.balsa.cap.availability.DegradationStrategy;
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.raft.tls.TlsOptions;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.EnvironmentVariables;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -314,8 +314,8 @@ public record ServerConfig(
                     .wrong(String.format(
                             Locale.ROOT,
                             "the election timeout, %s, is less than twice the heartbeat interval, %s",
-                            DurationFormat.format(config.electionTimeout),
-                            DurationFormat.format(config.heartbeatInterval)));
+                            Durations.text(config.electionTimeout),
+                            Durations.text(config.heartbeatInterval)));
         }
         if (config.monitoring.usesTls() && config.tls.isEmpty()) {
             throw valueAt(tree, MonitoringConfig.tlsKey(tree).path())

@@ -1,6 +1,6 @@
 package io.balsa.server.json;
 
-import io.balsa.server.DurationFormat;
+import io.balsa.raft.client.Durations;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -80,7 +80,7 @@ public final class JsonFields {
     public Optional<Duration> duration(String name) {
         return text(name).map(text -> {
             try {
-                return DurationFormat.parse(text);
+                return Durations.parse(text);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
             }

@@ -1,6 +1,6 @@
 package io.balsa.server.json;
 
-import io.balsa.server.DurationFormat;
+import io.balsa.raft.client.Durations;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.transaction.Action;
@@ -162,7 +162,7 @@ public record TransactionRequest(List<Part<Condition>> when, List<Part<Action>> 
                 String key = terms.text(what);
                 byte[] value = terms.value("value");
                 return terms.hasOptional("ttl")
-                        ? Transactions.put(key, value, Lifetime.of(DurationFormat.parse(terms.text("ttl"))))
+                        ? Transactions.put(key, value, Lifetime.of(Durations.parse(terms.text("ttl"))))
                         : Transactions.put(key, value);
             }
             case "add", "set" -> {

@@ -3,6 +3,7 @@ package io.balsa.server.command.offline;
 import io.balsa.raft.backup.BackupTransfer;
 import io.balsa.raft.backup.BackupTransfer.NotSentException;
 import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
@@ -14,7 +15,6 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.backup.BackupFile;
 import io.balsa.server.CommandFailure;
-import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Cluster;
 import io.balsa.server.command.NodeAddresses;
@@ -130,8 +130,7 @@ final class BackupDownload {
                     if (isFirst) {
                         hasTimedOut = true;
                     }
-                    limited.complete(
-                            new ClientResponse.Unavailable(what.replace("%s", DurationFormat.format(timeout))));
+                    limited.complete(new ClientResponse.Unavailable(what.replace("%s", Durations.text(timeout))));
                 });
                 // The timer would keep each chunk in memory.
                 return limited.whenComplete((answer, failure) -> cancel.run());

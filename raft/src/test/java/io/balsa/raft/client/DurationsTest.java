@@ -1,14 +1,15 @@
-package io.balsa.server;
+package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.health.HealthText;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class DurationFormatTest {
+class DurationsTest {
     @ParameterizedTest
     @CsvSource({
         "100ms, PT0.1S",
@@ -29,13 +30,13 @@ class DurationFormatTest {
         "0s, PT0S"
     })
     void readsDurationsWithUnits(String text, Duration expected) {
-        assertThat(DurationFormat.parse(text)).isEqualTo(expected);
+        assertThat(Durations.parse(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"100ms", "10s", "1m30s", "2h", "1h2m3s4ms", "0s"})
     void formattedDurationsCanBeParsed(String text) {
-        assertThat(DurationFormat.format(DurationFormat.parse(text))).isEqualTo(text);
+        assertThat(Durations.text(Durations.parse(text))).isEqualTo(text);
     }
 
     @ParameterizedTest
@@ -52,7 +53,7 @@ class DurationFormatTest {
                 "9999999999s | '9999999999s' is not a duration like 100ms, 10s or 1m30s",
             })
     void refusesOtherText(String text, String message) {
-        assertThatThrownBy(() -> DurationFormat.parse(text))
+        assertThatThrownBy(() -> Durations.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);
     }
@@ -60,6 +61,6 @@ class DurationFormatTest {
     @ParameterizedTest
     @CsvSource({"0, 0 ms", "999, 999 ms", "1000, 1 s", "79087, 79 s", "119999, 119 s", "120000, 2 min", "7200000, 2 h"})
     void roundsDownToTheLargestUnit(long millis, String text) {
-        assertThat(DurationFormat.round(Duration.ofMillis(millis))).isEqualTo(text);
+        assertThat(HealthText.round(Duration.ofMillis(millis))).isEqualTo(text);
     }
 }

@@ -15,7 +15,6 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.node.RoleListener;
 import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Health;
@@ -30,7 +29,6 @@ import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessObserver;
-import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -46,7 +44,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -207,16 +204,6 @@ public final class CoordinationNode implements AutoCloseable {
     }
 
     /**
-     * Changes the members if this node leads; see {@link RaftNode#changeMembership}.
-     *
-     * @deprecated Its future completes normally even if nothing has changed, as on a follower. Use {@link #changeMembers}.
-     */
-    @Deprecated
-    public CompletableFuture<ClientResponse> changeMembership(MembershipChange change) {
-        return node.changeMembership(change);
-    }
-
-    /**
      * Transfers the leadership to a voter, from any member. Commands wait meanwhile.
      *
      * @return completes when that voter leads, and this node knows it. It retries and fails like {@link #changeMembers}
@@ -224,16 +211,6 @@ public final class CoordinationNode implements AutoCloseable {
     public CompletableFuture<Void> transferLeadership(NodeId voter) {
         Objects.requireNonNull(voter, "voter");
         return parts.sessions().administer((changes, timeout) -> changes.transferLeadership(voter, timeout));
-    }
-
-    /**
-     * Transfers the leadership if this node leads; see {@link RaftNode#transferLeadership}.
-     *
-     * @deprecated Its future completes normally even if nothing has changed, as on a follower. Use {@link #transferLeadership(NodeId)}.
-     */
-    @Deprecated
-    public CompletableFuture<ClientResponse> transferLeadership(Optional<NodeId> target) {
-        return node.transferLeadership(target);
     }
 
     /** Compares the states of all members at one log index; see {@link io.balsa.raft.RaftGroup#verify}. */
@@ -481,28 +458,6 @@ public final class CoordinationNode implements AutoCloseable {
          */
         public Builder clientService(UnaryOperator<RaftService> change) {
             this.clientService = Objects.requireNonNull(change, "change");
-            return this;
-        }
-
-        /**
-         * Has no effect.
-         *
-         * @deprecated {@link #clientService} returns a {@link PartsService}, which knows the rights that clients need.
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder demandsOfReads(Function<byte[], Optional<Demand>> unused) {
-            return this;
-        }
-
-        /**
-         * Has no effect.
-         *
-         * @deprecated {@link #clientService} returns a {@link PartsService}, which knows the results.
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder resultsOfReads(Function<byte[], Optional<String>> unused) {
             return this;
         }
 

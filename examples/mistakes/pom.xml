@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>balsa-example-mistakes</artifactId>
-  <name>Balsa: ten mistakes, and the tests that find them</name>
+  <name>Balsa: common mistakes, and the tests that find them</name>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -126,10 +126,7 @@ final class BackendLease implements LockLease {
         return handed;
     }
 
-    /**
-     * Warns once if the application can release the lock only by its key, and does not hear of its loss. The lock stays held: perhaps the application relies on
-     * that.
-     */
+    /** Warns once if the application can neither release the lock nor hear of its loss. It may rely on the lock. */
     private void warnIfForgotten() {
         Optional<StackFrame> place;
         synchronized (this) {
@@ -141,8 +138,7 @@ final class BackendLease implements LockLease {
         }
         LOG.warn(
                 "lock '{}' stays held and is renewed, but the application has forgotten its lease{}; close"
-                        + " each lease, or keep a reference to it while the lock is needed, unless the application releases the lock"
-                        + " by its key",
+                        + " each lease, or keep a reference to it while the lock is needed",
                 key(),
                 place.map(frame -> ", which it acquired in " + frame).orElse(""));
     }
@@ -196,11 +192,6 @@ final class BackendLease implements LockLease {
     /** The request that was granted. */
     Origin origin() {
         return origin;
-    }
-
-    /** The TTL of the last grant or renewal. */
-    Duration ttl() {
-        return holding().ttl();
     }
 
     @Override
@@ -528,7 +519,7 @@ final class BackendLease implements LockLease {
         try {
             stopTimer();
             meter.lost();
-            leases.lost(this);
+            leases.remove(this);
             ended();
             boolean hasExpired = reason.equals(LAPSED) || reason.equals(BOND_ENDED);
             String cause = hasExpired ? denial.cause().orElse(reason) : reason;

@@ -157,53 +157,6 @@ public interface DistributedLock extends AutoCloseable {
      */
     CompletableFuture<LockLease> acquireAsync(String key, Duration ttl, Duration wait);
 
-    /**
-     * Releases the newest lease of a key that the calling thread requested itself, or got from a future. If that lease is over, the
-     * next holder keeps the lock.
-     *
-     * <p>Any other thread releases the newest lease, which was handed over to it.
-     *
-     * <p>If a lease was lost within the last TTL and never released, that thread's call applies to the lost one, and returns false.
-     *
-     * <p>For one TTL after a release by key, such a thread can't release what another thread got from {@code acquire} or
-     * {@code tryAcquire}, unless that thread has terminated or also handed over the previous lock. This keeps a duplicate release
-     * from hitting the next holder.
-     *
-     * <p>A second release returns {@code false}: always for a thread that called {@code acquire} or {@code tryAcquire}, and for one
-     * TTL if it waited on a future.
-     *
-     * @return false if the caller's lease is over, and nothing was released
-     * @deprecated a key does not identify an acquisition. Use {@link LockLease#close} or {@link LockLease#release}
-     */
-    @Deprecated
-    boolean release(String key);
-
-    /**
-     * Like {@link #release}.
-     *
-     * @deprecated use {@link LockLease#releaseAsync}
-     */
-    @Deprecated
-    CompletableFuture<Boolean> releaseAsync(String key);
-
-    /**
-     * Extends the lease that {@link #release(String)} would end.
-     *
-     * @param ttl counts from now
-     * @return false if the caller's lease is over
-     * @deprecated a key does not identify an acquisition. Use {@link LockLease#renew}
-     */
-    @Deprecated
-    boolean renew(String key, Duration ttl);
-
-    /**
-     * Like {@link #renew}.
-     *
-     * @deprecated use {@link LockLease#renewAsync}
-     */
-    @Deprecated
-    CompletableFuture<Boolean> renewAsync(String key, Duration ttl);
-
     /** Whether the lock is held, by any process. */
     boolean isLocked(String key);
 

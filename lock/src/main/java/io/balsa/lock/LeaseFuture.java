@@ -44,7 +44,6 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     /** What the stages of one tree share. Guarded by itself. */
     private static final class Request {
         final LeaseFuture<?> root;
-        final Runnable hasWaited;
         final boolean lastsUntilCancelled;
         volatile boolean isDelivered;
         /** Runs when the caller returns; may be null. */
@@ -52,20 +51,18 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
         /** How long a grant is kept for the caller: not at all, until the caller has shown that it polls. */
         int graceSeconds;
 
-        Request(LeaseFuture<?> root, Runnable hasWaited, boolean lastsUntilCancelled) {
+        Request(LeaseFuture<?> root, boolean lastsUntilCancelled) {
             this.root = root;
-            this.hasWaited = hasWaited;
             this.lastsUntilCancelled = lastsUntilCancelled;
         }
     }
 
-    /** @param hasWaited runs on each thread that has waited for the result, because that thread then has the lease */
-    LeaseFuture(Runnable hasWaited) {
-        this(hasWaited, false);
+    LeaseFuture() {
+        this(false);
     }
 
-    private LeaseFuture(Runnable hasWaited, boolean lastsUntilCancelled) {
-        request = new Request(this, hasWaited, lastsUntilCancelled);
+    private LeaseFuture(boolean lastsUntilCancelled) {
+        request = new Request(this, lastsUntilCancelled);
     }
 
     private LeaseFuture(Request request) {
@@ -74,7 +71,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
 
     /** A future whose grant is still wanted after a {@code get} has timed out or was interrupted. */
     static <T> LeaseFuture<T> untilCancelled() {
-        return new LeaseFuture<>(() -> {}, true);
+        return new LeaseFuture<>(true);
     }
 
     /** Runs an action on completion, without counting as a receiver of the grant. */
@@ -312,7 +309,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     public T get() throws InterruptedException, ExecutionException {
         beginWait();
         try {
-            return waited(super.get());
+            return super.get();
         } catch (InterruptedException e) {
             return giveUp(e);
         }
@@ -322,7 +319,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         beginWait();
         try {
-            return waited(super.get(timeout, unit));
+            return super.get(timeout, unit);
         } catch (InterruptedException e) {
             return giveUp(e);
         } catch (TimeoutException e) {
@@ -333,7 +330,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     @Override
     public T join() {
         beginWait();
-        return waited(super.join());
+        return super.join();
     }
 
     private void beginWait() {
@@ -366,15 +363,10 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
             Thread.currentThread().interrupt();
         }
         try {
-            return waited(super.join());
+            return super.join();
         } catch (CompletionException failedMeanwhile) {
             // Throws the failure in the form that callers of get expect.
             return super.get();
         }
-    }
-
-    private T waited(T value) {
-        request.hasWaited.run();
-        return value;
     }
 }

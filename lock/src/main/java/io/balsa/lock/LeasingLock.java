@@ -43,7 +43,7 @@ public final class LeasingLock implements DistributedLock {
     private final LockMeter meter = new LockMeter();
     private final CallSites callSites = new CallSites();
 
-    private final LeasesByKey leases;
+    private final LeasesByKey leases = new LeasesByKey();
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
     private volatile boolean hasWarnedOfSelfWait;
@@ -52,7 +52,6 @@ public final class LeasingLock implements DistributedLock {
         this.backend = Objects.requireNonNull(backend, "backend");
         this.options = Objects.requireNonNull(options, "options");
         this.timer = timer;
-        this.leases = new LeasesByKey(timer);
         SelfWaits.add(this);
     }
 
@@ -114,7 +113,7 @@ public final class LeasingLock implements DistributedLock {
      */
     private <T> CompletableFuture<T> begin(
             String key, Duration ttl, Duration wait, boolean isBlocking, Function<Optional<LockLease>, T> form) {
-        Origin origin = leases.asks(key, isBlocking);
+        Origin origin = new Origin(isBlocking);
         check(key, ttl);
         if (wait.isNegative()) {
             throw new IllegalArgumentException(
@@ -124,8 +123,7 @@ public final class LeasingLock implements DistributedLock {
         Optional<StackFrame> place = options.autoRenew() ? callSites.sample(beganNanos) : Optional.empty();
 
         Duration bounded = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
-        CompletableFuture<T> result =
-                isBlocking ? new CompletableFuture<>() : new LeaseFuture<>(() -> leases.gets(key, origin, true));
+        CompletableFuture<T> result = isBlocking ? new CompletableFuture<>() : new LeaseFuture<>();
         request(key, ttl, bounded, beganNanos, origin, place, form, result);
         return result;
     }
@@ -165,10 +163,7 @@ public final class LeasingLock implements DistributedLock {
                         complete(result, value, failure, origin);
                         return;
                     }
-                    Runnable deliver = () -> {
-                        leases.gets(key, origin, false);
-                        complete(result, value, null, origin);
-                    };
+                    Runnable deliver = () -> complete(result, value, null, origin);
                     future.offer(key, deliver, origin::release, () -> {
                         try {
                             check(key);
@@ -197,8 +192,7 @@ public final class LeasingLock implements DistributedLock {
      */
     CompletableFuture<List<LockLease>> acquireFreePrefix(List<String> keys, Duration ttl, boolean isBlocking) {
         long beganNanos = timer.nanoTime();
-        List<Origin> origins =
-                keys.stream().map(key -> leases.asks(key, isBlocking)).toList();
+        List<Origin> origins = keys.stream().map(key -> new Origin(isBlocking)).toList();
         List<CompletableFuture<Optional<Holding>>> requests = keys.stream()
                 .map(key -> Futures.begin(() -> {
                     check(key, ttl);
@@ -262,36 +256,6 @@ public final class LeasingLock implements DistributedLock {
         lease.start();
         superseded.forEach(BackendLease::superseded);
         return options.autoRenew() ? lease.handedOut(place) : lease;
-    }
-
-    @Override
-    @Deprecated
-    public boolean release(String key) {
-        return leases.toRelease(key).map(BackendLease::release).orElse(false);
-    }
-
-    @Override
-    @Deprecated
-    public CompletableFuture<Boolean> releaseAsync(String key) {
-        return leases.toRelease(key)
-                .map(BackendLease::releaseAsync)
-                .orElseGet(() -> CompletableFuture.completedFuture(false));
-    }
-
-    @Override
-    @Deprecated
-    public boolean renew(String key, Duration ttl) {
-        check(key, ttl);
-        return leases.toRenew(key).map(lease -> lease.renew(ttl)).orElse(false);
-    }
-
-    @Override
-    @Deprecated
-    public CompletableFuture<Boolean> renewAsync(String key, Duration ttl) {
-        check(key, ttl);
-        return leases.toRenew(key)
-                .map(lease -> lease.renewAsync(ttl))
-                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     @Override

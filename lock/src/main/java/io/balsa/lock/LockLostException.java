@@ -1,7 +1,6 @@
 package io.balsa.lock;
 
 import io.balsa.raft.client.Futures;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +58,7 @@ public final class LockLostException extends RuntimeException {
                         + " let the protected resource refuse older fencing tokens";
     }
 
-    /** The exception for a run that lost its lock. A failure of the work becomes the cause, and also a suppressed exception. */
+    /** The exception for a run that lost its lock. A failure of the work becomes the cause. */
     public static LockLostException of(HeldRun.Lost<?> run) {
         return of(
                 run.key(),
@@ -76,8 +75,6 @@ public final class LockLostException extends RuntimeException {
             lost.result = value;
         } else {
             lost.initCause(failure);
-            // Released programs look for it there.
-            lost.addSuppressed(failure);
         }
         return lost;
     }
@@ -102,8 +99,7 @@ public final class LockLostException extends RuntimeException {
 
     /** Whether the work began, and how it finished. */
     public Outcome outcome() {
-        // An earlier release may have serialized this exception.
-        return Objects.requireNonNullElse(outcome, Outcome.UNKNOWN);
+        return outcome;
     }
 
     /** The result of work that {@linkplain Outcome#RETURNED returned}; otherwise empty, as for null. It is not serialized. */

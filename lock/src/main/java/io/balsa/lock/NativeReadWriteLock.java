@@ -33,7 +33,7 @@ public final class NativeReadWriteLock implements AutoCloseable {
         return new NativeReadWriteLock(session, options);
     }
 
-    /** The read locks. One process may hold a key several times; {@code release(key)} then releases the newest lease. */
+    /** The read locks. One process may hold a key several times. */
     public DistributedLock readLock() {
         return readLock;
     }

@@ -56,8 +56,7 @@ public final class NativeSemaphore implements AutoCloseable {
     }
 
     /**
-     * Locks that each take the given number of permits. One process may hold a key several times; {@code release(key)} then
-     * releases the newest lease.
+     * Locks that each take the given number of permits. One process may hold a key several times.
      *
      * @throws IllegalArgumentException if the number is not from 1 to the capacity
      */

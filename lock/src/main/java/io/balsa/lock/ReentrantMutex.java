@@ -74,7 +74,7 @@ public final class ReentrantMutex implements AutoCloseable {
      * {@link DistributedLock#tryAcquireAsync(String, Duration, Duration)}.
      */
     public CompletableFuture<Boolean> tryAcquireAsync(Duration ttl, Duration wait) {
-        LeaseFuture<Boolean> entered = new LeaseFuture<>(() -> {});
+        LeaseFuture<Boolean> entered = new LeaseFuture<>();
         underWay.add(entered);
         entered.onDone(() -> underWay.remove(entered));
         if (closed) {

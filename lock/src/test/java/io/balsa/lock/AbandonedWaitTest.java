@@ -154,7 +154,7 @@ class AbandonedWaitTest {
 
     @Test
     void aCallerThatPollsWithIsDoneHasAGracePeriod() {
-        LeaseFuture<String> future = new LeaseFuture<>(() -> {});
+        LeaseFuture<String> future = new LeaseFuture<>();
         timeOut(future);
         assertThat(future.isDone()).isFalse();
         CompletableFuture<Thread> releaser = new CompletableFuture<>();
@@ -181,14 +181,13 @@ class AbandonedWaitTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void aCallerThatPollsGetsALeaseThatItCanReleaseByKey() {
+    void aCallerThatPollsGetsALeaseThatItCanRelease() {
         CompletableFuture<?> future = waiting(Source.ACQUIRE);
         timeOut(future);
         session.grantHeldBack();
         await().pollInSameThread().until(future::isDone);
         assertThat(((LockLease) future.join()).isValid()).isTrue();
-        assertThat(locks.release("orders")).isTrue();
+        assertThat(((LockLease) future.join()).release()).isTrue();
     }
 
     @Test

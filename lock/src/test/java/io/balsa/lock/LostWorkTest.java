@@ -81,9 +81,7 @@ class LostWorkTest {
             assertThat(lost.outcome()).isEqualTo(outcome);
             assertThat(lost.result()).isEqualTo(Optional.ofNullable(value));
             assertThat(lost.getCause()).isSameAs(failure);
-            assertThat(lost.getSuppressed())
-                    .containsExactlyElementsOf(
-                            Optional.ofNullable(failure).stream().toList());
+            assertThat(lost.getSuppressed()).isEmpty();
             assertThat(locks.metrics().held()).isZero();
         }
     }

@@ -7,35 +7,25 @@ import io.balsa.lock.backend.Holding;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 /** A holder releases its lease just as it expires in an outage, during which the cluster keeps the lock. */
 class ReleaseAtExpiryTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final String PAUSED = "paused-in-clock";
 
     private final ManualLeaseTimer time = new ManualLeaseTimer();
     private final FakeSession session = new FakeSession(time);
     private final NativeBackend backend = new NativeBackend(session);
-    private final Semaphore resume = new Semaphore(0);
-    private final LeasesByKey leases = new LeasesByKey(this::pausingClock);
+    private final LeasesByKey leases = new LeasesByKey();
 
     @Test
     void theClusterStillGetsTheRelease() throws InterruptedException {
         BackendLease lease = lease("orders");
-        BackendLease other = lease("other");
         lease.start();
-        // This thread holds the list of lost leases, which a release updates just before it checks its lease's state.
-        Thread paused = new Thread(() -> leases.lost(other), PAUSED);
-        paused.start();
-        await().until(resume::hasQueuedThreads);
         Thread holder = new Thread(lease::close);
-        holder.start();
-        awaitBlocked(holder, paused);
 
         synchronized (lease) {
-            resume.release();
+            holder.start();
             awaitBlocked(holder, Thread.currentThread());
             time.advanceMillis(TTL.toMillis());
         }
@@ -48,16 +38,9 @@ class ReleaseAtExpiryTest {
     private BackendLease lease(String key) {
         Holding holding = new Holding(key, "1-1-1@" + key, 1, TTL, time.nanoTime());
         BackendLease lease =
-                new BackendLease(backend, time, true, new LockMeter(), holding, leases, leases.asks(key, false));
+                new BackendLease(backend, time, true, new LockMeter(), holding, leases, new LeasesByKey.Origin(false));
         leases.add(lease, false, true);
         return lease;
-    }
-
-    private long pausingClock() {
-        if (Thread.currentThread().getName().equals(PAUSED)) {
-            resume.acquireUninterruptibly();
-        }
-        return time.nanoTime();
     }
 
     private static void awaitBlocked(Thread waiter, Thread owner) {

@@ -51,16 +51,11 @@ record CountVote(int count, int agreed, int electorate, int fallback) {
                 : new CountVote(last.count, last.agreed, electorate, last.fallback);
     }
 
-    /** An earlier release updates only the plan, and takes being alone for unanimity. So its change of the count is provisional. */
+    /** A stored plan may have no vote of its own, and then implies one. */
     private static CountVote behind(Plan plan, Optional<CountVote> stored) {
-        CountVote implied =
-                new CountVote(plan.count(), plan.agreed(), votes(plan.members().values(), plan.agreed()), 0);
-        CountVote vote = stored.orElse(implied);
-        if (vote.count == plan.count() && vote.agreed == plan.agreed()) {
-            return vote;
-        }
-        boolean isResized = vote.agreed == plan.agreed() || plan.count() != plan.agreed();
-        return isResized ? implied : vote.provisionally(plan.count());
+        return stored.filter(vote -> vote.count == plan.count() && vote.agreed == plan.agreed())
+                .orElseGet(() -> new CountVote(
+                        plan.count(), plan.agreed(), votes(plan.members().values(), plan.agreed()), 0));
     }
 
     private CountVote provisionally(int next) {

@@ -15,8 +15,8 @@ class CountVoteTest {
     private final GroupState state = new GroupState(keys);
 
     /**
-     * A step has a digit per instance: the count that it asks for. Or it is a wait, or a resize to 9. After {@code mixed} an instance of an earlier release
-     * plans first, and after {@code old} there is no other.
+     * A step has a digit per instance: the count that it asks for. Or it is a wait, or a resize to 9. After
+     * {@code old}, the plan is stored without its vote.
      */
     @ParameterizedTest
     @CsvSource({
@@ -29,10 +29,7 @@ class CountVoteTest {
         "canary stops first, 884 88 8 4 48, 8 8 8 4 8",
         "outage after a resize, 884 resize 4 wait 488, 8 9 9 4 9",
         "outage after an upgrade, old884 4, 8 8",
-        "canary of an earlier release, 884 old4 mixed48 mixed488, 8 4 8 8",
-        "which has always planned, mixed884 old4 mixed488, 8 4 8",
-        "and follows a resize, 884 resize old4 mixed488, 8 9 4 9",
-        "rollback to an earlier release, 888 old444 mixed444 488, 8 4 4 4",
+        "a plan that is newer than its vote, 888 old444 488, 8 4 4",
         "rollout and rollback, 888 884 844 44 444 488 888, 8 8 8 4 4 4 8",
         "all restart, 888 4 44, 8 8 4",
         "one instance, 8 4 46 6 8, 8 4 4 6 8",
@@ -51,7 +48,7 @@ class CountVoteTest {
                 }
             }
             set(keys.resize(), step.equals("resize") ? "9" : "");
-            if (step.startsWith("old") || step.startsWith("mixed")) {
+            if (step.startsWith("old")) {
                 boolean decides = asked.chars().distinct().count() == 1 || state.count() == 0;
                 int count = decides ? asked.charAt(0) - '0' : state.count();
                 set(

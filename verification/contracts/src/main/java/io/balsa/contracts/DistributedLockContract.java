@@ -388,16 +388,15 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
     /** Threads that share one lock object exclude each other like two processes. */
     @Test
     @Tag("case-73")
-    @SuppressWarnings("deprecation") // What is deprecated goes on working.
-    void aLateReleaseByKeyDoesNotEndTheNextHolding() throws Exception {
+    void aLateReleaseDoesNotEndTheNextHolding() throws Exception {
         LockLease first = one.acquire(name, TTL);
         LockLease next = get(inAnotherThread(() -> one.acquire(name, LONG, PATIENCE)));
         assertThat(first.isValid()).isFalse();
-        assertThat(one.renew(name, LONG)).isFalse();
-        assertThat(one.release(name)).isFalse();
+        assertThat(first.renew(LONG)).isFalse();
+        assertThat(first.release()).isFalse();
         assertThat(next.renew(LONG)).as("still held").isTrue();
         assertThat(two.tryAcquire(name, LONG)).isEmpty();
-        assertThat(get(inAnotherThread(() -> one.release(name))))
+        assertThat(get(inAnotherThread(next::release)))
                 .as("handed over to another thread")
                 .isTrue();
         assertThat(next.isValid()).isFalse();
@@ -406,16 +405,13 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
 
     @Test
     @Tag("case-73")
-    @SuppressWarnings("deprecation") // What is deprecated goes on working.
     void onlyItsHolderReleasesIt() {
         LockLease old = one.acquire(name, LONG);
-        assertThat(two.release(name)).isFalse();
-        assertThat(two.renew(name, LONG)).isFalse();
         assertThat(two.isLocked(name)).isTrue();
         assertThat(old.release()).isTrue();
         LockLease next = two.acquire(name, LONG);
         assertThat(old.release()).isFalse();
-        assertThat(one.release(name)).isFalse();
+        assertThat(old.renew(LONG)).isFalse();
         assertThat(next.renew(LONG)).as("still held").isTrue();
         assertThat(next.release()).isTrue();
     }

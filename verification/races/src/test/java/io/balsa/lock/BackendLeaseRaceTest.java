@@ -23,9 +23,10 @@ class BackendLeaseRaceTest extends RaceTest {
         Backend backend = new Backend();
         CountingTimer timer = new CountingTimer();
         LockMeter meter = new LockMeter();
-        LeasesByKey leases = new LeasesByKey(timer);
+        LeasesByKey leases = new LeasesByKey();
         Holding holding = new Holding("key", "id", 1, TTL, 0);
-        BackendLease lease = new BackendLease(backend, timer, true, meter, holding, leases, leases.asks("key", false));
+        BackendLease lease =
+                new BackendLease(backend, timer, true, meter, holding, leases, new LeasesByKey.Origin(false));
         lease.start();
         CompletableFuture<Boolean> renewed = lease.renewAsync(TTL);
         Runnable endOfSession = backend.onEnd;

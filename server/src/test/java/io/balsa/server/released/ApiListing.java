@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,13 +23,40 @@ import org.springframework.asm.RecordComponentVisitor;
  */
 final class ApiListing {
     static final String PROTECTED = "protected ";
+    private static final String SUPERTYPE = "<is> ";
+    private static final String BALSA = "io.balsa.";
+
+    /** No change of a listed type can remove only these. */
+    private static final Set<String> IMPLIED = Set.of(
+            SUPERTYPE + "java.lang.Object",
+            SUPERTYPE + "java.lang.Record",
+            "equals(Ljava/lang/Object;)Z",
+            "hashCode()I",
+            "toString()Ljava/lang/String;");
 
     private ApiListing() {}
 
-    /** The name of a type and its indented members and {@link TypeObligations}, followed by the same for its public and protected nested types. */
-    static List<String> linesOf(String name) {
+    /**
+     * The name of a type and its indented members and {@link TypeObligations}, followed by the same for its public and
+     * protected nested types.
+     *
+     * @param supported the top-level types of the list. The members of these supertypes are not repeated, and other
+     * supertypes of Balsa are not named
+     */
+    static List<String> linesOf(String name, Collection<String> supported) {
+        Set<String> members = membersOf(name);
+        for (String supertype : supertypesOf(read(name)).toList()) {
+            if (supported.contains(supertype.split("\\$", 2)[0])) {
+                Set<String> inherited = new TreeSet<>();
+                addMembers(read(supertype), true, inherited);
+                members.removeAll(inherited);
+            }
+        }
+        members.removeIf(member -> member.startsWith(SUPERTYPE + BALSA)
+                && !supported.contains(member.substring(SUPERTYPE.length()).split("\\$", 2)[0]));
+        members.removeAll(IMPLIED);
         List<String> lines = new ArrayList<>(List.of(name));
-        membersOf(name).forEach(member -> lines.add(" " + member));
+        members.forEach(member -> lines.add(" " + member));
         TypeObligations.of(name).forEach(obligation -> lines.add(" " + obligation));
         ClassReader type = read(name);
         Set<String> nested = new TreeSet<>();
@@ -43,18 +71,19 @@ final class ApiListing {
                     }
                 },
                 ClassReader.SKIP_CODE);
-        nested.forEach(inner -> lines.addAll(linesOf(inner)));
+        nested.forEach(inner -> lines.addAll(linesOf(inner, supported)));
         return lines;
     }
 
-    /** Whether other packages can link to a type. To the JVM, a protected type is public. */
+    /** Whether a type exists, and other packages can link to it. To the JVM, a protected type is public. */
     static boolean isPublic(String name) {
-        return has(read(name).getAccess(), Opcodes.ACC_PUBLIC);
+        return ApiListing.class.getResource(fileOf(name)) != null
+                && has(read(name).getAccess(), Opcodes.ACC_PUBLIC);
     }
 
     /**
      * The public and protected members of a type with their descriptors, including those that it inherits from Balsa's types. The list of a
-     * record's components counts as one member.
+     * record's components counts as one member, and so does each supertype.
      */
     static Set<String> membersOf(String name) {
         Set<String> members = new TreeSet<>();
@@ -92,9 +121,17 @@ final class ApiListing {
         if (type.getSuperName().equals("java/lang/Record")) {
             members.add("<components>" + String.join(",", components));
         }
-        Stream.concat(Stream.of(type.getSuperName()), Stream.of(type.getInterfaces()))
-                .filter(supertype -> supertype.startsWith("io/balsa/"))
-                .forEach(supertype -> addMembers(read(supertype), true, members));
+        supertypesOf(type).forEach(supertype -> {
+            members.add(SUPERTYPE + supertype);
+            if (supertype.startsWith(BALSA)) {
+                addMembers(read(supertype), true, members);
+            }
+        });
+    }
+
+    private static Stream<String> supertypesOf(ClassReader type) {
+        return Stream.concat(Stream.of(type.getSuperName()), Stream.of(type.getInterfaces()))
+                .map(name -> name.replace('/', '.'));
     }
 
     private static void add(int access, String member, Set<String> members) {
@@ -109,8 +146,12 @@ final class ApiListing {
         return (access & anyOf) != 0;
     }
 
+    private static String fileOf(String name) {
+        return "/" + name.replace('.', '/') + ".class";
+    }
+
     static ClassReader read(String name) {
-        try (InputStream file = ApiListing.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
+        try (InputStream file = ApiListing.class.getResourceAsStream(fileOf(name))) {
             if (file == null) {
                 throw new AssertionError(name + " is missing: restore it, or add its module to server/pom.xml");
             }

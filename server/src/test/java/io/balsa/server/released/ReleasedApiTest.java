@@ -3,77 +3,79 @@ package io.balsa.server.released;
 import static io.balsa.server.released.ApiListing.membersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.support.ExportedTypes;
+import io.balsa.server.support.ReleasedServer;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs that were compiled against a released version link to this one. The file {@code api.txt} has the {@link ExportedTypes} of a release,
- * in the form of {@link ApiListing}. Before {@code 3e736401}, it has only some of them, and no protected members. Before {@code 6494c31e}, it has no
- * {@link TypeObligations}.
+ * Programs that use the supported API of the last release link to this version, except for the breaks in the changelog.
+ * The file {@code api.txt} has the release's {@link SupportedTypes} in the form of {@link ApiListing}, and {@code
+ * breaks.txt} has each intended difference.
  */
 class ReleasedApiTest {
-    private static final String LATEST_LIST = "server/src/test/resources/released/" + Release.LATEST + "/api.txt";
+    private static final String FIXTURES = "server/src/test/resources/released/" + ReleasedServer.COMMIT + "/";
 
-    @ParameterizedTest
-    @MethodSource("io.balsa.server.released.Release#all")
-    void eachPublicMemberIsStillThere(Release release) throws IOException {
-        List<String> missing = new ArrayList<>();
-        int checked = 0;
-        String type = "";
-        Set<String> members = Set.of();
-        for (String line : Files.readAllLines(release.file("api.txt"))) {
-            if (TypeObligations.isOne(line.strip())) {
-                continue;
-            }
-            if (line.startsWith(" ")) {
-                checked++;
-                String member = line.strip();
-                if (!members.contains(member) && !members.contains(member.replace(ApiListing.PROTECTED, ""))) {
-                    missing.add(type + line);
-                }
-            } else {
-                type = line;
-                members = membersOf(type);
-                if (!ApiListing.isPublic(type)) {
-                    missing.add(type);
-                }
-            }
-        }
-        assertThat(missing).isEmpty();
-        assertThat(checked).isPositive();
-    }
-
-    /** The latest release has the types of all earlier ones. */
     @Test
-    void noReleasedTypeGainsAnAbstractMethodOrACase() {
-        assertThat(newObligations(Repository.lines(LATEST_LIST)))
-                .as("released implementations lack these methods, and released switches these cases;"
-                        + " give a method a default body, and put a case in a new type")
-                .isEmpty();
+    void theApiDiffersOnlyByTheListedBreaks() {
+        List<String> intended = Repository.lines(FIXTURES + "breaks.txt").stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+        assertThat(breaks(Repository.lines(FIXTURES + "api.txt")))
+                .as("restore what is unexpected, or add it to CHANGELOG.md and breaks.txt; delete what is not found"
+                        + " from both. A new method of an interface needs a default body")
+                .containsExactlyInAnyOrderElementsOf(intended);
     }
 
-    private static List<String> newObligations(List<String> released) {
-        List<String> added = new ArrayList<>();
+    /** Returns the types and members that this build lacks, and the obligations that it adds. */
+    private static List<String> breaks(List<String> released) {
+        List<String> breaks = new ArrayList<>();
         String type = "";
+        Optional<Set<String>> members = Optional.empty();
         for (String line : released) {
-            if (line.startsWith(" ")) {
-                added.remove(type + line);
-            } else {
+            String member = line.strip();
+            if (!line.startsWith(" ")) {
                 type = line;
-                TypeObligations.of(line).forEach(obligation -> added.add(line + " " + obligation));
+                if (ApiListing.isPublic(type)) {
+                    members = Optional.of(membersOf(type));
+                    TypeObligations.of(type).forEach(obligation -> breaks.add(line + " " + obligation));
+                } else {
+                    members = Optional.empty();
+                    breaks.add(type);
+                }
+            } else if (TypeObligations.isOne(member)) {
+                breaks.remove(type + line);
+            } else if (members.isPresent()
+                    && !members.get().contains(member)
+                    && !members.get().contains(member.replace(ApiListing.PROTECTED, ""))) {
+                breaks.add(type + line);
             }
         }
-        return added;
+        return breaks;
+    }
+
+    @Test
+    void removedTypesMembersAndSupertypesAreFound() {
+        String sample = Sample.class.getName();
+        List<String> released = new ArrayList<>(ApiListing.linesOf(sample, Set.of()));
+        assertThat(breaks(released)).isEmpty();
+
+        released.addAll(1, List.of(" <is> java.io.Closeable", " gone()V", " hook()V", " protected size I"));
+        released.addAll(List.of("io.balsa.Gone", " size()I", Sample.Internal.class.getName()));
+        assertThat(breaks(released))
+                .containsExactly(
+                        sample + " <is> java.io.Closeable",
+                        sample + " gone()V",
+                        sample + " hook()V",
+                        "io.balsa.Gone",
+                        Sample.Internal.class.getName());
     }
 
     @Test
@@ -83,14 +85,13 @@ class ReleasedApiTest {
         String marker = Marker.class.getName();
         List<String> released = List.of(
                 listener,
-                " formerlyDefault()V",
                 " <abstract> kept()V",
                 shape,
                 " <case> " + Shape.Circle.class.getName(),
                 marker,
                 " <abstract> annotationType()Ljava/lang/Class;",
                 NotExtensible.class.getName());
-        assertThat(newObligations(released))
+        assertThat(breaks(released))
                 .containsExactly(
                         listener + " <abstract> added()V",
                         listener + " <abstract> close()V",
@@ -100,7 +101,7 @@ class ReleasedApiTest {
     }
 
     @SuppressWarnings("try")
-    interface Listener extends Base, AutoCloseable {
+    public interface Listener extends Base, AutoCloseable {
         void kept();
 
         void added();
@@ -111,7 +112,7 @@ class ReleasedApiTest {
         default void inherited() {}
     }
 
-    sealed interface Shape {
+    public sealed interface Shape {
         int size();
 
         record Circle(int size) implements Shape {}
@@ -119,36 +120,38 @@ class ReleasedApiTest {
         record Square(int size) implements Shape {}
     }
 
-    @interface Marker {
+    public @interface Marker {
         int required();
 
         int optional() default 0;
     }
 
-    abstract static class NotExtensible implements Base {}
+    public abstract static class NotExtensible implements Base {
+        NotExtensible() {}
+    }
 
     /** Also writes the list for a new release. The members are those of this build, so run it on the released code. */
     @Test
     @Tag("slow")
-    void theListOfTheLatestReleaseHasEachExportedType() throws IOException {
-        Set<String> exported = ExportedTypes.of(Release.LATEST);
-        assertThat(exported)
+    void theListHasEachSupportedType() throws IOException {
+        List<String> supported = SupportedTypes.of(ReleasedServer.COMMIT);
+        assertThat(supported)
                 .contains(
                         "io.balsa.raft.RaftGroup",
                         "io.balsa.lock.redis.RedisLock",
                         "io.balsa.spring.shedlock.BalsaLockProvider",
                         "io.balsa.contracts.DistributedLockContract")
-                .doesNotContain("io.balsa.raft.assembly.LocalPorts", "io.balsa.server.Balsa");
+                .doesNotContain("io.balsa.raft.LocalNodes", "io.balsa.server.Balsa");
         Files.write(
                 Path.of("target", "api.txt"),
-                exported.stream()
-                        .flatMap(type -> ApiListing.linesOf(type).stream())
+                supported.stream()
+                        .filter(ApiListing::isPublic)
+                        .flatMap(type -> ApiListing.linesOf(type, supported).stream())
                         .toList());
 
-        Set<String> listed = Set.copyOf(Repository.lines(LATEST_LIST));
-        assertThat(exported.stream().filter(type -> !listed.contains(type)))
-                .as("types that the list of %s omits; server/target/api.txt has all", Release.LATEST)
-                .isEmpty();
+        assertThat(supported)
+                .as("the list has these types; on the released code, copy server/target/api.txt")
+                .isSubsetOf(Repository.lines(FIXTURES + "api.txt"));
     }
 
     /** An added constructor keeps the callers of a record linking, but a record pattern names each component. */
@@ -164,7 +167,7 @@ class ReleasedApiTest {
 
     @Test
     void aListHasWhatCallersAndSubclassesCanUse() {
-        assertThat(ApiListing.linesOf(Sample.class.getName()))
+        assertThat(ApiListing.linesOf(Sample.class.getName(), Set.of()))
                 .containsExactly(
                         Sample.class.getName(),
                         " inherited()V",
@@ -178,6 +181,13 @@ class ReleasedApiTest {
                         Sample.Nested.Deeper.class.getName());
         assertThat(ApiListing.isPublic(Sample.Nested.class.getName())).isTrue();
         assertThat(ApiListing.isPublic(Sample.Internal.class.getName())).isFalse();
+    }
+
+    @Test
+    void aListNamesASupportedSupertypeInsteadOfItsMembers() {
+        assertThat(ApiListing.linesOf(Sample.class.getName(), Set.of(ReleasedApiTest.class.getName())))
+                .contains(" <is> " + Base.class.getName())
+                .doesNotContain(" inherited()V");
     }
 
     interface Base {

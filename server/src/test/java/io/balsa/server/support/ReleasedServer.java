@@ -31,6 +31,9 @@ import javax.tools.ToolProvider;
  * @param classes the directory of its classes
  */
 public record ReleasedServer(Path classes) {
+    /** The last release. Its programs keep working, and its clusters upgrade node by node. */
+    public static final String COMMIT = "5b1043c9";
+
     private static final String MAIN = "io.balsa.server.Balsa";
 
     /** The modules whose sources the server needs. Early versions lack some, and later ones have moved two. */

@@ -25,6 +25,7 @@ import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.TransactionResult;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,12 +70,8 @@ public final class SessionParticipant implements Participant {
 
     @Override
     public CompletableFuture<String> identify() {
-        StringBuilder proposed = new StringBuilder();
-        for (byte part : runtime.nonce(ID_BYTES)) {
-            proposed.append(Character.forDigit(part >> 4 & 0xf, 16)).append(Character.forDigit(part & 0xf, 16));
-        }
-        IdentifyGroup command =
-                IdentifyGroup.newBuilder().setId(proposed.toString()).build();
+        String proposed = HexFormat.of().formatHex(runtime.nonce(ID_BYTES));
+        IdentifyGroup command = IdentifyGroup.newBuilder().setId(proposed).build();
         return submit(new Operation(IDENTIFY, builder -> builder.setIdentifyGroup(command)), outcome -> known(
                         IDENTIFY, outcome, outcome.result().hasGroupIdentified())
                 .getGroupIdentified()

@@ -87,6 +87,8 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <consul-client.version>1.12.1</consul-client.version>
+    <!-- The version that the client of Consul brings. -->
+    <okhttp.version>5.4.0</okhttp.version>
     <!-- The starter is compiled against the oldest Spring Boot that it supports, and what Boot 4 moved elsewhere against that. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
@@ -152,6 +154,8 @@
     <balsa.checks.skip>true</balsa.checks.skip>
     <spotless.check.skip>${balsa.checks.skip}</spotless.check.skip>
     <forbiddenapis.skip>${balsa.checks.skip}</forbiddenapis.skip>
+    <!-- True in modules that are no part of the product. -->
+    <mdep.analyze.skip>${balsa.checks.skip}</mdep.analyze.skip>
     <balsa.forbidden.loggers>
       @ignoreMissingClasses
       @defaultMessage Its appenders may block the calling thread; use io.balsa.raft.logging.Log
@@ -298,6 +302,11 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-core</artifactId>
+        <version>${logback.version}</version>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -334,6 +343,11 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <dependency>
+        <groupId>com.squareup.okhttp3</groupId>
+        <artifactId>okhttp-jvm</artifactId>
+        <version>${okhttp.version}</version>
+      </dependency>
       <!-- Curator brings an older ZooKeeper client, and Guava, of which it contains its own copy. -->
       <dependency>
         <groupId>org.apache.curator</groupId>
@@ -364,6 +378,11 @@
             <artifactId>guava</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.zookeeper</groupId>
+        <artifactId>zookeeper-jute</artifactId>
+        <version>${zookeeper.version}</version>
       </dependency>
       <!-- Its Netty is only for TLS. -->
       <dependency>
@@ -1080,7 +1099,37 @@
                         <include>**/inputFiles.lst</include>
                       </includes>
                     </fileset>
+                    <fileset>
+                      <!-- The check of dependencies would also read the test classes of an earlier build. -->
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
                   </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Fails if the main code uses a library that its module does not declare. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>undeclared-dependencies</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                  <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
+                  <ignoredUsedUndeclaredDependencies>
+                    <!-- Chronicle Queue selects the versions of its own components, which differ from each other. -->
+                    <dependency>net.openhft:chronicle-*</dependency>
+                    <!-- Spring's starters bring these. If Balsa's starter named them, Maven could prefer its versions to the application's. -->
+                    <dependency>org.springframework*</dependency>
+                    <dependency>jakarta.annotation</dependency>
+                  </ignoredUsedUndeclaredDependencies>
                 </configuration>
               </execution>
             </executions>

@@ -16,6 +16,7 @@
   <properties>
     <balsa.annotation.processing/>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <mdep.analyze.skip>true</mdep.analyze.skip>
     <!-- The last is for Agrona's buffers, with which Aeron works. -->
     <balsa.test.flags>${balsa.jvm.flags} --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</balsa.test.flags>
     <balsa.forbidden.loggers/>

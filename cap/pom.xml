@@ -19,6 +19,10 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-statemachine</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-raft</artifactId>
+    </dependency>
     <!-- Real nodes in one process. -->
     <dependency>
       <groupId>io.balsa</groupId>

@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>balsa-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>balsa-backends</artifactId>
     </dependency>
     <!-- Named here too, so that it is nearer than the older version which other libraries bring. -->
@@ -57,6 +61,11 @@
       <artifactId>consul-client</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Only for the registry in ZooKeeper: applications that use it also declare these. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
@@ -66,6 +75,11 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper-jute</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Curator's own service discovery, to test that both read each other's instances. -->

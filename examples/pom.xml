@@ -15,6 +15,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <mdep.analyze.skip>true</mdep.analyze.skip>
     <balsa.forbidden.files/>
   </properties>
 

@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>balsa-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>balsa-backends</artifactId>
     </dependency>
     <!-- Named here too, so that it is nearer than the older version which other libraries bring. -->
@@ -38,6 +42,11 @@
     <dependency>
       <groupId>org.kiwiproject</groupId>
       <artifactId>consul-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -68,6 +77,11 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper-jute</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Needed by ZooKeeper's server. -->

@@ -19,6 +19,10 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-statemachine</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-raft</artifactId>
+    </dependency>
     <!-- Of the records of sagas. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

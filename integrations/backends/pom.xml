@@ -25,6 +25,14 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
+    </dependency>
     <!-- Applications that use one of these products also declare its client. -->
     <dependency>
       <groupId>io.lettuce</groupId>
@@ -34,6 +42,11 @@
     <dependency>
       <groupId>org.kiwiproject</groupId>
       <artifactId>consul-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -49,6 +62,11 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper-jute</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- The free ports and lines of the test servers. -->

@@ -154,6 +154,24 @@
                   <outputDirectory>${project.build.directory}/libraries/boot-3</outputDirectory>
                 </artifactItem>
                 <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-transport-native-unix-common</artifactId>
+                  <version>${boot-3.netty.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/boot-3</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-codec</artifactId>
+                  <version>${boot-3.netty.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/boot-3</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-handler</artifactId>
+                  <version>${boot-3.netty.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/boot-3</outputDirectory>
+                </artifactItem>
+                <artifactItem>
                   <groupId>org.slf4j</groupId>
                   <artifactId>slf4j-api</artifactId>
                   <version>${boot-3.slf4j.version}</version>
@@ -180,6 +198,24 @@
                 <artifactItem>
                   <groupId>io.netty</groupId>
                   <artifactId>netty-transport</artifactId>
+                  <version>${boot-4.netty.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/boot-4</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-transport-native-unix-common</artifactId>
+                  <version>${boot-4.netty.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/boot-4</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-codec-base</artifactId>
+                  <version>${boot-4.netty.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/boot-4</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-handler</artifactId>
                   <version>${boot-4.netty.version}</version>
                   <outputDirectory>${project.build.directory}/libraries/boot-4</outputDirectory>
                 </artifactItem>
@@ -376,33 +412,6 @@
                   <groupId>org.junit.platform</groupId>
                   <artifactId>junit-platform-commons</artifactId>
                   <version>1.12.0</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
-            <id>tls</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/libraries/tls</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-handler</artifactId>
-                  <version>${netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-codec-base</artifactId>
-                  <version>${netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-transport-native-unix-common</artifactId>
-                  <version>${netty.version}</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The jars that an application gets with {@code balsa-lock}. */
 class JarsIT {
-    private static final int MAX_JARS = 11;
+    private static final int MAX_JARS = 14;
 
     /** Only their own module uses them. */
     private static final Set<String> INTERNAL_PACKAGES = Set.of(

@@ -38,6 +38,10 @@ enum Libraries {
         for (Path jar : jars(directory)) {
             byName.put(artifact(jar), jar);
         }
+        if (byName.containsKey("netty-codec")) {
+            // Netty 4.1 has these classes in netty-codec.
+            byName.remove("netty-codec-base");
+        }
         return List.copyOf(byName.values());
     }
 
@@ -55,13 +59,13 @@ enum Libraries {
     }
 
     /**
-     * Balsa's own versions with the jars for TLS, but for some of the directory {@code boundaries}.
+     * Balsa's own versions, but for some of the directory {@code boundaries}.
      *
      * @param names globs without {@code .jar}, separated by spaces
      */
     static List<Path> ownBut(String names) throws IOException {
         TreeMap<String, Path> byName = new TreeMap<>();
-        Stream.concat(OWN.jars().stream(), jars("tls").stream()).forEach(jar -> byName.put(artifact(jar), jar));
+        OWN.jars().forEach(jar -> byName.put(artifact(jar), jar));
         for (String name : names.split(" ", -1)) {
             if (name.startsWith("netty-all")) {
                 byName.keySet().removeIf(artifact -> artifact.startsWith("netty-"));

@@ -227,6 +227,7 @@ class DocumentsTest {
                     Stream.of(
                             "README.md",
                             "ARCHITECTURE.md",
+                            "CHANGELOG.md",
                             "CONTRIBUTING.md",
                             "SECURITY.md",
                             "examples/README.md",

@@ -172,15 +172,9 @@ final class GroupAssembly<M> {
         // The group may have fallen asleep while its members computed their digests.
         heartbeats.ifPresent(sleeper -> verified.onDivergence(sleeper::disturb));
         peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
-        SessionSupport support = new SessionSupport(replica.sessions(), node, peers.transports());
         Verifier verifier = parts.keep(
                 "verifier",
-                Verifier.start(
-                        node,
-                        verified,
-                        peers.transports().memberMessages(),
-                        group,
-                        new GroupMarkers(node, replica.sessions(), () -> support.response(0))));
+                Verifier.start(node, verified, peers.transports().memberMessages(), group, new GroupMarkers(node)));
         RaftService service = hosting.apply(verifier.before(node));
         Optional<CommandValidation> validation = validationBefore(service, options);
         node.followLeadership((bound, token) -> {
@@ -194,7 +188,7 @@ final class GroupAssembly<M> {
                 .begin(
                         group,
                         new GroupQueries<>(
-                                validated, reads, queries, support, replica, options.maxCommandBytes(), port.timer()));
+                                validated, reads, queries, replica, options.maxCommandBytes(), port.timer()));
         // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));

@@ -7,7 +7,6 @@ import io.balsa.raft.client.Timer;
 import io.balsa.raft.client.engine.RunningQuery;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.NextLeader;
-import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -19,7 +18,6 @@ import io.balsa.raft.reads.FunctionReads;
 import io.balsa.raft.sessions.SessionCommand;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -36,7 +34,6 @@ final class GroupQueries<M> implements RaftService {
     private final RaftService next;
     private final FunctionReads<M> reads;
     private final RunningQueries running;
-    private final SessionSupport sessions;
     private final Replica<M> replica;
     private final int maxQueryBytes;
     private final Timer timer;
@@ -48,14 +45,12 @@ final class GroupQueries<M> implements RaftService {
             RaftService next,
             FunctionReads<M> reads,
             RunningQueries running,
-            SessionSupport sessions,
             Replica<M> replica,
             int maxQueryBytes,
             Timer timer) {
         this.next = next;
         this.reads = reads;
         this.running = running;
-        this.sessions = sessions;
         this.replica = replica;
         this.maxQueryBytes = maxQueryBytes;
         this.timer = timer;
@@ -91,7 +86,7 @@ final class GroupQueries<M> implements RaftService {
         /** Upkeep is exempt from backpressure. Only a state machine with sessions of its own has any. */
         private ClientRequest.Propose withoutPrivilege(ClientRequest.Propose command) {
             return command.isUpkeep() && !replica.hasOwnQueries()
-                    ? new ClientRequest.Propose(command.command(), false, command.trace())
+                    ? command.with(command.command(), false, command.trace())
                     : command;
         }
     }
@@ -107,17 +102,7 @@ final class GroupQueries<M> implements RaftService {
             return next.submit(request);
         }
         if (Arrays.equals(read.query(), SessionCommand.support())) {
-            ClientRequest.Read barrier =
-                    new ClientRequest.Read(read.consistency(), 0, EMPTY, read.timeoutMillis(), ReadBarrier.MARK);
-            // Without a hint, since the leader may be of an earlier version.
-            return reads.barrier(barrier).thenApply(response -> {
-                if (response instanceof ClientResponse.Answer answer) {
-                    return sessions.response(answer.appliedIndex());
-                }
-                return response instanceof ClientResponse.NotLeader
-                        ? new ClientResponse.NotLeader(Optional.empty())
-                        : response;
-            });
+            return CompletableFuture.completedFuture(new ClientResponse.Answer(0, SessionCommand.support()));
         }
         if (read.query().length > maxQueryBytes || (replica.hasOwnQueries() && read.isWatched())) {
             return next.submit(request);

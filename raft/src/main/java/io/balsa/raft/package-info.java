@@ -4,7 +4,7 @@
  *
  * <p>Begin with {@link io.balsa.raft.RaftGroup}, which is one group. {@link io.balsa.raft.RaftGroups} runs many groups in one process.
  *
- * <p>The classes by subject, each list beginning with the one to read first. Released types tie them to this package.
+ * <p>The classes by subject, each list beginning with the one to read first.
  *
  * <dl>
  *   <dt>One group
@@ -16,7 +16,7 @@
  *   <dt>Its snapshots
  *   <dd>{@code ReplicatedStateMachine}, {@code StreamedSnapshot}, {@code TrialRestore}, {@code WatchedInput}
  *   <dt>Commands and queries
- *   <dd>{@code GroupCalls}, {@code GroupSession}, {@code SessionSupport}, {@code CommandValidation}, {@code Queryable},
+ *   <dd>{@code GroupCalls}, {@code GroupSession}, {@code CommandValidation}, {@code Queryable},
  *       {@code GroupQueries}, {@code RunningQueries}
  *   <dt>Leadership, and news of other members
  *   <dd>{@code LeadershipListener}, {@code LeaderListeners}, {@code GroupPeers}, {@code ApplicationVersions}

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.MalformedRequestException;
-import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.network.peer.NettyTransport;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.sessions.SessionCommand.Outcome;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -138,43 +136,20 @@ class GroupOrderTest extends GroupFixture {
         assertThat(validated).containsOnly(100);
     }
 
-    private static RaftGroup.Builder<Words> asEarlierVersion(RaftGroup.Builder<Words> builder) {
-        builder.transport = transport -> {
-            ((NettyTransport) transport).setCommandFormat(0);
-            return transport;
-        };
-        return builder;
-    }
-
-    private static boolean hasSessions(RaftGroup<Words> group) throws Exception {
-        byte[] answer = get(group.client().read(ReadConsistency.LOCAL, 0, SessionCommand.support(), TIMEOUT))
-                .answer();
-        return Arrays.equals(answer, SessionCommand.support());
-    }
-
     @Test
-    @Tag("slow")
-    void sessionsBeginWhenTheLastMemberIsUpgraded() throws Exception {
+    void aGroupHasSessionsAlthoughAMemberWasNeverReached() throws Exception {
         RaftGroup<Words> voter = start(members.builder("n1", data).state(Words::new));
-        members.addresses.putAll(new Members("n2").addresses);
-        RaftGroup<Words> old =
-                start(asEarlierVersion(members.builder("n2", data).join().state(Words::new)));
-        get(voter.changeMembers(new MembershipChange.AddLearner(old.id(), members.addresses.get("n2"))));
-        get(voter.propose(command("tea=3")));
-        assertThat(hasSessions(voter)).isFalse();
+        get(voter.changeMembers(
+                new MembershipChange.AddLearner(NodeId.of("n2"), new Members("n2").addresses.get("n2"))));
         try (RaftGroupClient client = RaftGroupClient.builder(members.addresses.get("n1"))
                 .requestTimeout(TIMEOUT)
                 .open()) {
-            assertThatThrownBy(() -> get(client.propose(command("tea=4"))))
-                    .hasCauseInstanceOf(NotAppliedException.class)
-                    .hasMessageContaining("earlier version");
-            old.close();
-            start(members.builder("n2", data).state(Words::new));
-            await(() -> hasSessions(voter));
+            get(voter.propose(command("tea=3")));
             assertThat(get(client.propose(command("tea=5")))).isEqualTo(command("3"));
-            // A plain command may not begin like those of sessions.
-            byte[] lookalike = SessionCommand.encode(0, 1, 0, 0, command("=1"));
-            await(() -> get(voter.propose(lookalike).handle((result, failure) -> failure == null)));
         }
+        // The last release's members and clients ask before they open a session.
+        assertThat(get(voter.client().read(ReadConsistency.LINEARIZABLE, 0, SessionCommand.support(), TIMEOUT))
+                        .answer())
+                .isEqualTo(SessionCommand.support());
     }
 }

@@ -1,7 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.health.NextLeader;
 import io.balsa.raft.hosted.FunctionBatch;
 import io.balsa.raft.node.handoff.ReadLease;
@@ -169,7 +168,7 @@ final class Admission {
             if (i - from >= maxLength
                     || (i > from && bytes > CommitWindow.MIN_BYTES)
                     || command.isUpkeep() != isUpkeep
-                    || (command.trace() != RequestTrace.NONE && !(command.trace() instanceof CommandTimeout))
+                    || command.trace() != RequestTrace.NONE
                     || command.command().length > maxBytes) {
                 return i;
             }

@@ -3,7 +3,6 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.FindingLog;
 import io.balsa.raft.health.Part;
-import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.node.handoff.Observed;
@@ -120,7 +119,7 @@ final class NodeHealth {
     /** The result of a command comes from the leader's state too. A sole voter has no successor, and needs a command to be verified again. */
     private boolean revealsState(ClientRequest request) {
         return request instanceof ClientRequest.Read read
-                ? read.trace() != ReadBarrier.MARK
+                ? !read.isBarrier()
                 : request instanceof ClientRequest.Propose
                         && driver.observed().configuration().allVoters().size() > 1;
     }

@@ -1,7 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.CommandTrace;
@@ -43,11 +42,9 @@ class Proposal extends Request {
         this.fencingToken = fencingToken;
         this.command = request.command();
         this.isUpkeep = request.isUpkeep();
-        this.timeoutMillis = CommandTimeout.millisOf(request.trace());
-        this.hasLocalTimeout = request.trace() instanceof CommandTimeout timeout && timeout.isLocal();
-        this.trace = timeoutMillis == 0
-                        && request.trace() != RequestTrace.NONE
-                        && request.trace() instanceof CommandTrace followed
+        this.timeoutMillis = request.timeoutMillis();
+        this.hasLocalTimeout = timeoutMillis > 0 && request.isTimeoutLocal();
+        this.trace = request.trace() != RequestTrace.NONE && request.trace() instanceof CommandTrace followed
                 ? followed
                 : null;
     }

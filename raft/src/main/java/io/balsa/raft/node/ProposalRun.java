@@ -1,7 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -66,7 +65,7 @@ final class ProposalRun extends Proposal {
 
     @Override
     long timeoutMillis(int position) {
-        return CommandTimeout.millisOf(commands.get(position).trace());
+        return commands.get(position).timeoutMillis();
     }
 
     @Override

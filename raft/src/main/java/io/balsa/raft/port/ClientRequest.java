@@ -4,6 +4,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A request of a client to one server. */
 public sealed interface ClientRequest {
@@ -18,11 +19,22 @@ public sealed interface ClientRequest {
      * @param isUpkeep whether it only keeps a session or a lock alive, or releases something. Such a command is small. Where
      *     ordinary commands are refused because there are too many, it is still accepted, up to a limit of its own
      * @param trace the span in which it was sent
+     * @param timeoutMillis for how much longer its client waits, up to a day; 0 if that is unknown
+     * @param isTimeoutLocal whether the command has crossed no link, which might have stopped its client's clock
      */
-    record Propose(byte[] command, boolean isUpkeep, RequestTrace trace) implements ClientRequest {
+    record Propose(byte[] command, boolean isUpkeep, RequestTrace trace, long timeoutMillis, boolean isTimeoutLocal)
+            implements ClientRequest {
+        private static final long MAX_TIMEOUT_MILLIS = TimeUnit.DAYS.toMillis(1);
+
         public Propose {
             Objects.requireNonNull(command, "command");
             Objects.requireNonNull(trace, "trace");
+            timeoutMillis = Math.max(0, Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS));
+        }
+
+        /** A command that names no timeout. */
+        public Propose(byte[] command, boolean isUpkeep, RequestTrace trace) {
+            this(command, isUpkeep, trace, 0, false);
         }
 
         /** A command that is not traced. */
@@ -33,6 +45,11 @@ public sealed interface ClientRequest {
         /** An ordinary command. */
         public Propose(byte[] command) {
             this(command, false);
+        }
+
+        /** Another command with the same timeout. */
+        public Propose with(byte[] newCommand, boolean newIsUpkeep, RequestTrace newTrace) {
+            return new Propose(newCommand, newIsUpkeep, newTrace, timeoutMillis, isTimeoutLocal);
         }
     }
 
@@ -47,6 +64,8 @@ public sealed interface ClientRequest {
      * @param trace the span in which it was sent
      * @param watcher gets the present answer and later ones, if the state machine can keep the query. The time begins anew with each of them.
      *     The response comes last. If it is an answer too, it is newer than the others, and the server has forgotten the query
+     * @param isBarrier whether it only waits until the server has caught up. Its result is discarded, so a server
+     *     whose state has diverged serves it too. This never leaves the process
      */
     record Read(
             ReadConsistency consistency,
@@ -54,7 +73,8 @@ public sealed interface ClientRequest {
             byte[] query,
             long timeoutMillis,
             RequestTrace trace,
-            Watcher watcher)
+            Watcher watcher,
+            boolean isBarrier)
             implements ClientRequest {
         public Read {
             Objects.requireNonNull(consistency, "consistency");
@@ -64,6 +84,17 @@ public sealed interface ClientRequest {
             if (timeoutMillis <= 0) {
                 throw new IllegalArgumentException("timeoutMillis must be positive, not " + timeoutMillis);
             }
+        }
+
+        /** A read that is no barrier. */
+        public Read(
+                ReadConsistency consistency,
+                long minIndex,
+                byte[] query,
+                long timeoutMillis,
+                RequestTrace trace,
+                Watcher watcher) {
+            this(consistency, minIndex, query, timeoutMillis, trace, watcher, false);
         }
 
         /** A read with one answer. */
@@ -78,7 +109,7 @@ public sealed interface ClientRequest {
 
         /** The same read for another watcher. */
         public Read watchedBy(Watcher other) {
-            return new Read(consistency, minIndex, query, timeoutMillis, trace, other);
+            return new Read(consistency, minIndex, query, timeoutMillis, trace, other, isBarrier);
         }
 
         /** Whether it may have more than one answer. */

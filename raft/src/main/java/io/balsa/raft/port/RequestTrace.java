@@ -2,7 +2,7 @@ package io.balsa.raft.port;
 
 /**
  * The span of a trace in which a request was sent. It travels with the request, so that the servers add their own spans to the same trace.
- * Most requests are not traced, and have {@link #NONE}, or another one whose {@link #traceParent()} is empty.
+ * Most requests are not traced, and have {@link #NONE}.
  */
 public interface RequestTrace {
     /** Of requests that are not traced. */

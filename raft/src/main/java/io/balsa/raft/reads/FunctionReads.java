@@ -132,11 +132,6 @@ public final class FunctionReads<M> {
         return read.result();
     }
 
-    /** Waits as a read does, but runs no function, and so needs none of the threads that read a concurrent store. */
-    public CompletableFuture<ClientResponse> barrier(ClientRequest.Read request) {
-        return node.submit(request, new Single(null));
-    }
-
     /** A read that takes no others. */
     private static final class Single implements FunctionBatch {
         /** Null if the node has nothing to run. */

@@ -82,7 +82,7 @@ public record SessionCommand(boolean isOpen, long session, long sequence, long a
                 .array();
     }
 
-    /** The query that asks whether a group has sessions, and its response if it has. */
+    /** The query by which the last release asks whether a group has sessions, and the response that it has. */
     public static byte[] support() {
         return header(SUPPORT, 0, 0, 0).array();
     }

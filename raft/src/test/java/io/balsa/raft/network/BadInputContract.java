@@ -243,7 +243,8 @@ public abstract class BadInputContract {
             HelloReply reply =
                     connection.greet(goodHello("intruder").setMinVersion(8).setMaxVersion(9));
             assertThat(reply.getVerdict()).isEqualTo(HelloReply.Verdict.UNSUPPORTED_VERSION);
-            assertThat(reply.getReason()).contains("1 to " + ProtocolVersions.CURRENT.max(), "8 to 9");
+            assertThat(reply.getReason())
+                    .contains(ProtocolVersions.CURRENT.min() + " to " + ProtocolVersions.CURRENT.max(), "8 to 9");
         });
     }
 

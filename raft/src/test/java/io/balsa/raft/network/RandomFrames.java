@@ -10,7 +10,6 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -115,10 +114,9 @@ public final class RandomFrames {
     public List<ClientRequest> everyRequest() {
         ReadConsistency consistency = any(ReadConsistency.class);
         return List.of(
-                new ClientRequest.Propose(
-                        bytes(), random.nextBoolean(), CommandTimeout.attach(RequestTrace.NONE, notNegative())),
+                new ClientRequest.Propose(bytes(), random.nextBoolean(), RequestTrace.NONE, notNegative(), false),
                 new ClientRequest.Read(consistency, notNegative(), bytes(), positive()),
-                new ClientRequest.Propose(bytes(), random.nextBoolean(), trace()),
+                new ClientRequest.Propose(bytes(), random.nextBoolean(), trace(), notNegative(), false),
                 new ClientRequest.Read(consistency, notNegative(), bytes(), positive(), trace()),
                 new ClientRequest.Status(),
                 new ClientRequest.Forward(new ClientRequest.Propose(bytes(), random.nextBoolean(), trace())),

@@ -49,7 +49,7 @@ public final class RawConnection implements AutoCloseable {
         return Hello.newBuilder()
                 .setMagic(MAGIC)
                 .setMinVersion(1)
-                .setMaxVersion(1)
+                .setMaxVersion(2)
                 .setKind(kind)
                 .setClusterId(cluster);
     }

@@ -3,7 +3,6 @@ package io.balsa.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RequestTrace;
@@ -301,9 +300,9 @@ class ProposalQueueTest {
         return new ClientRequest.Propose(
                 SessionCommand.encode(session, sequence, sequence - 1, sequence - 1, new byte[bytes]),
                 false,
-                isClientLocal
-                        ? CommandTimeout.attachLocally(RequestTrace.NONE, timeoutMillis)
-                        : CommandTimeout.attach(RequestTrace.NONE, timeoutMillis));
+                RequestTrace.NONE,
+                timeoutMillis,
+                isClientLocal);
     }
 
     private Proposal add(long session, int bytes, long timeoutMillis) {

@@ -2,7 +2,6 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.raft.port.RequestTrace;
@@ -240,8 +239,10 @@ final class WindowedLog {
         private final Client client;
         private final long sentNanos = nowNanos;
 
-        Command(Client client, RequestTrace trace) {
-            super(new ClientRequest.Propose(client.command, client.isUpkeep, trace), table);
+        Command(Client client, long timeoutMillis) {
+            super(
+                    new ClientRequest.Propose(client.command, client.isUpkeep, RequestTrace.NONE, timeoutMillis, true),
+                    table);
             this.client = client;
         }
     }
@@ -275,7 +276,7 @@ final class WindowedLog {
 
         private void arrive() {
             long timeoutMillis = deadlineNanos == 0 ? 0 : Math.max(1, (deadlineNanos - nowNanos) / MILLI);
-            Command next = new Command(this, CommandTimeout.attachLocally(RequestTrace.NONE, timeoutMillis));
+            Command next = new Command(this, timeoutMillis);
             if (isUpkeep) {
                 append(List.of(next));
             } else {

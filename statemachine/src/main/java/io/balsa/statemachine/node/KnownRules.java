@@ -1,11 +1,12 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.port.Watcher;
 import io.balsa.raft.storage.files.PrivateFiles;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.AccessRules;
@@ -103,7 +104,13 @@ final class KnownRules {
      */
     CompletableFuture<Boolean> refresh() {
         return node.submit(new ClientRequest.Read(
-                        ReadConsistency.LINEARIZABLE, 0, ANY_QUERY, CONFIRMATION_MILLIS, ReadBarrier.MARK))
+                        ReadConsistency.LINEARIZABLE,
+                        0,
+                        ANY_QUERY,
+                        CONFIRMATION_MILLIS,
+                        RequestTrace.NONE,
+                        Watcher.NONE,
+                        true))
                 .thenApply(response -> {
                     boolean isFresh = response instanceof ClientResponse.Answer;
                     if (isFresh && !areConfirmed) {

@@ -315,7 +315,7 @@ final class UserService implements RaftService, AutoCloseable {
 
     private static ClientRequest.Propose marked(ClientRequest.Propose propose, UserRights rights) {
         return rights.marksCommands()
-                ? new ClientRequest.Propose(rights.mark(propose.command()), propose.isUpkeep(), propose.trace())
+                ? propose.with(rights.mark(propose.command()), propose.isUpkeep(), propose.trace())
                 : propose;
     }
 

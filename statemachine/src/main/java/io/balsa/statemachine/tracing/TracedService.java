@@ -1,7 +1,6 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
@@ -38,7 +37,7 @@ final class TracedService implements RaftService {
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose && isTraced(propose.trace())) {
             ServedRequest served = begin(request, propose.trace());
-            return follow(served, new ClientRequest.Propose(propose.command(), propose.isUpkeep(), served));
+            return follow(served, propose.with(propose.command(), propose.isUpkeep(), served));
         } else if (request instanceof ClientRequest.Read read && isTraced(read.trace())) {
             return follow(begin(request, read.trace()), request);
         }
@@ -47,17 +46,14 @@ final class TracedService implements RaftService {
 
     @Override
     public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
-        return share == 0 && commands.stream().allMatch(command -> !hasSpan(command.trace()))
+        return share == 0 && commands.stream().allMatch(command -> command.trace() == RequestTrace.NONE)
                 ? service.submitAll(commands, responses)
                 : RaftService.super.submitAll(commands, responses);
     }
 
     private boolean isTraced(RequestTrace trace) {
-        return hasSpan(trace) || (share > 0 && ThreadLocalRandom.current().nextDouble() < share);
-    }
-
-    private static boolean hasSpan(RequestTrace trace) {
-        return trace != RequestTrace.NONE && !(trace instanceof CommandTimeout);
+        return trace != RequestTrace.NONE
+                || (share > 0 && ThreadLocalRandom.current().nextDouble() < share);
     }
 
     /** Requests of this process have the trace of their caller, which may be any implementation. */

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -285,8 +284,7 @@ class TracingTest {
 
     @Test
     void aCommandThatNamesItsTimeoutIsNotTracedForThat() {
-        ClientRequest.Propose command =
-                new ClientRequest.Propose(VALUE, false, CommandTimeout.attach(RequestTrace.NONE, 5_000));
+        ClientRequest.Propose command = new ClientRequest.Propose(VALUE, false, RequestTrace.NONE, 5_000, false);
         List<ClientRequest> passed = new ArrayList<>();
         RaftService traced = nodes.before(NodeId.of("n1"), request -> {
             passed.add(request);
@@ -296,7 +294,6 @@ class TracingTest {
         traced.submit(command).join();
         traced.submitAll(List.of(command, command), (first, some) -> {});
 
-        // A traced command would carry its trace in place of the timeout.
         assertThat(passed).hasSize(3).allSatisfy(request -> assertThat(request).isSameAs(command));
     }
 

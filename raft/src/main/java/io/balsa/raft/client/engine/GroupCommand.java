@@ -86,7 +86,7 @@ final class GroupCommand extends Entrant {
 
     @Override
     protected byte[] encode(long sequence, long after, long acknowledged) {
-        return session.isPlain ? bytes : SessionCommand.encode(session.id, sequence, after, acknowledged, bytes);
+        return SessionCommand.encode(session.id, sequence, after, acknowledged, bytes);
     }
 
     @Override
@@ -96,7 +96,7 @@ final class GroupCommand extends Entrant {
 
     @Override
     protected Verdict judge(ClientResponse.Applied response) {
-        Outcome outcome = session.isPlain ? Outcome.APPLIED : Outcome.of(response.result());
+        Outcome outcome = Outcome.of(response.result());
         if (outcome == Outcome.NO_SESSION) {
             hasLostSession = true;
             proposer.expired(this);
@@ -117,10 +117,7 @@ final class GroupCommand extends Entrant {
 
     @Override
     protected void applied(long sequence, ClientResponse.Applied response) {
-        if (session.isPlain) {
-            // A copy, because the state may keep its result.
-            proposer.applied(this, response.index(), response.result().clone());
-        } else if (Outcome.of(response.result()) == Outcome.APPLIED) {
+        if (Outcome.of(response.result()) == Outcome.APPLIED) {
             proposer.applied(this, response.index(), Outcome.resultOf(response.result()));
         } else {
             proposer.ended(

@@ -17,8 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -32,7 +30,6 @@ public final class GroupProposer {
     private static final int MAX_COMMANDS = 16 << 10;
     private static final long MAX_BYTES = 64L << 20;
     private static final Duration OPENING_TIMEOUT = Duration.ofMinutes(1);
-    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** As much as a group stores for retries. A leader can't delay a result, and drops those that exceed its memory. */
     private static final int MAX_RESULT_BYTES_IN_FLIGHT = 16 << 20;
@@ -64,9 +61,8 @@ public final class GroupProposer {
     private Session session;
 
     private long lastSessionId;
-    private boolean hasSessions;
-    private long checkedNanos;
-    /** The call that precedes the next session; null if none is in flight. */
+
+    /** The call that opens the next session; null if none is in flight. */
     private Call<?> opening;
 
     private boolean isSending;
@@ -76,28 +72,24 @@ public final class GroupProposer {
     /** The commands in flight. */
     final class Session {
         final long id;
-        /** Whether its commands have no envelope, since a member runs an earlier version. */
-        final boolean isPlain;
 
         private final CommandWindow window;
         private int inFlight;
         private boolean isOver;
 
-        private Session(long id, boolean isPlain) {
+        private Session(long id) {
             this.id = id;
-            this.isPlain = isPlain;
             this.window = new CommandWindow(
                     dispatcher,
                     CommandWindow.Limits.WITHOUT_SESSION,
-                    isPlain ? CommandWindow.Guarantee.NONE : CommandWindow.Guarantee.IN_ORDER,
+                    CommandWindow.Guarantee.IN_ORDER,
                     OPENING_TIMEOUT,
                     () -> isOver);
         }
     }
 
     /**
-     * @param member the address of the member in this process. Its commands go without a session while another member runs an earlier version.
-     *     Empty for a client outside of the group, whose commands fail then
+     * @param member the address of the member in this process; empty for a client outside of the group
      * @param onApplied gets the index of each applied command, before its future completes
      */
     public GroupProposer(RaftClient client, Optional<String> member, LongConsumer onApplied) {
@@ -240,17 +232,6 @@ public final class GroupProposer {
     }
 
     private void send(GroupCommand command) {
-        if (session.isPlain && opening == null && dispatcher.nanoTime() - checkedNanos >= RECHECK_NANOS) {
-            askForSessions();
-        }
-        if (session.isPlain && SessionCommand.isIn(command.bytes)) {
-            complete(
-                    command,
-                    null,
-                    new MalformedRequestException(
-                            "the command was rejected: it begins like those of Balsa's sessions; upgrade all members"));
-            return;
-        }
         command.session = session;
         session.inFlight++;
         session.window.add(command);
@@ -292,45 +273,23 @@ public final class GroupProposer {
             }
         } else if (session != null || opening != null) {
             return false;
-        } else if (hasSessions) {
-            open();
         } else {
-            askForSessions();
+            open();
         }
         return true;
-    }
-
-    private void askForSessions() {
-        checkedNanos = dispatcher.nanoTime();
-        begin(new SupportCall(dispatcher, member, OPENING_TIMEOUT.toNanos()), isSupported -> {
-            hasSessions = isSupported;
-            if (session != null) {
-                session.isOver |= isSupported;
-            } else if (!isSupported && member.isPresent()) {
-                session = new Session(0, true);
-            } else if (!isSupported) {
-                failWaiting(notApplied("a member runs an earlier version of Balsa, or has never been reached;"
-                        + " upgrade or remove it, or propose on a member"));
-            }
-        });
     }
 
     private void open() {
         long nonce = new SecureRandom().nextLong();
         byte[] open = SessionCommand.open(lastSessionId, nonce);
-        begin(new ProposeCall(dispatcher, open, OPENING_TIMEOUT.toNanos(), true, false), applied -> {
-            lastSessionId = SessionCommand.idOf(applied.index(), nonce);
-            session = new Session(lastSessionId, false);
-        });
-    }
-
-    private <T> void begin(Call<T> call, Consumer<T> onSuccess) {
+        ProposeCall call = new ProposeCall(dispatcher, open, OPENING_TIMEOUT.toNanos(), true, false);
         opening = call;
         call.completeInLoop();
-        dispatcher.loop().when(dispatcher.submitUncharged(call), (value, failure) -> {
+        dispatcher.loop().when(dispatcher.submitUncharged(call), (applied, failure) -> {
             opening = null;
             if (failure == null) {
-                onSuccess.accept(value);
+                lastSessionId = SessionCommand.idOf(applied.index(), nonce);
+                session = new Session(lastSessionId);
             } else if (failure instanceof MalformedRequestException
                     || failure instanceof AccessDeniedException
                     || failure instanceof StateFullException) {

@@ -3,7 +3,6 @@ package io.balsa.raft.client.engine;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -78,12 +77,14 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         return new ClientRequest.Propose(
                 entrant.encode(sequence, after, Math.min(window.acknowledged(), sequence - 1)),
                 isUpkeep,
-                CommandTimeout.attachLocally(trace(), announcesTimeout() ? ReadCall.toMillis(remainingNanos) : 0));
+                trace(),
+                announcesTimeout() ? ReadCall.toMillis(remainingNanos) : 0,
+                true);
     }
 
     /**
-     * Whether the leader learns when to reject the command as not applied. Earlier servers of the coordination service
-     * trace each command that names its timeout, so only those name it that may wait for long.
+     * Whether the leader learns when to reject the command as not applied. Only commands that may wait for long name
+     * their timeout.
      */
     private boolean announcesTimeout() {
         if (hasFixedTimeout()) {

@@ -6,7 +6,6 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.wire.Handshake;
-import io.balsa.raft.network.wire.PartReads;
 import io.balsa.raft.network.wire.ProtocolVersions;
 import io.balsa.raft.network.wire.ServerKind;
 import io.balsa.raft.port.ClientRequest;
@@ -272,20 +271,12 @@ public final class NettyRaftService implements RaftConnection {
 
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-        CompletableFuture<ClientResponse> response = way.link.submit(request);
-        return request instanceof ClientRequest.ForPart forPart
-                ? response.thenCompose(answer -> answer instanceof ClientResponse.Status
-                        // The server is older, and has taken only the question for its status.
-                        ? way.link
-                                .submit(request, PartReads.of(forPart))
-                                .thenApply(older -> PartReads.answer(forPart, older))
-                        : CompletableFuture.completedFuture(answer))
-                : response;
+        return way.link.submit(request);
     }
 
     /** Sends a request to one group, over a connection to {@code GroupClients.ALL_GROUPS}. */
     public CompletableFuture<ClientResponse> submitTo(String group, ClientRequest request) {
-        return way.link.submit(group, request, request);
+        return way.link.submit(group, request);
     }
 
     @Override

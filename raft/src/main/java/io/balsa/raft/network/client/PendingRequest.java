@@ -23,7 +23,6 @@ public final class PendingRequest extends ProgressFuture {
 
     private final long id;
     private final ClientRequest request;
-    private final ClientRequest form;
     private final long timeoutMillis;
     /** Null for requests that {@link CommonFrames} writes. */
     private final ClientRequestFrame frame;
@@ -39,17 +38,15 @@ public final class PendingRequest extends ProgressFuture {
 
     /**
      * @param id unique on the connection
-     * @param form in which the request travels; usually the request itself
      * @param timeoutMillis a request without a response ends after this time
      */
-    PendingRequest(long id, ClientRequest request, ClientRequest form, long timeoutMillis) {
+    PendingRequest(long id, ClientRequest request, long timeoutMillis) {
         this.id = id;
         this.request = request;
-        this.form = form;
         this.timeoutMillis = timeoutMillis;
-        int common = CommonFrames.size(id, form);
+        int common = CommonFrames.size(id, request);
         boolean isCommon = common != CommonFrames.NOT_COMMON;
-        frame = isCommon ? null : ClientCodec.toFrame(id, form);
+        frame = isCommon ? null : ClientCodec.toFrame(id, request);
         size = isCommon ? common : frame.getSerializedSize();
     }
 
@@ -58,9 +55,8 @@ public final class PendingRequest extends ProgressFuture {
         return id;
     }
 
-    /** The request as it travels. */
-    public ClientRequest form() {
-        return form;
+    public ClientRequest request() {
+        return request;
     }
 
     /** Its group on a connection that groups share; otherwise empty. */
@@ -148,7 +144,7 @@ public final class PendingRequest extends ProgressFuture {
 
     void addTo(FrameBatch batch) {
         if (frame == null) {
-            CommonFrames.write(batch.add(size), id, form);
+            CommonFrames.write(batch.add(size), id, request);
         } else {
             batch.add(frame);
         }

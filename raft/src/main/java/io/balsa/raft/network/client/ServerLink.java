@@ -113,17 +113,12 @@ public final class ServerLink implements RaftService {
 
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-        return submit(request, request);
-    }
-
-    /** @param form in which the request travels */
-    CompletableFuture<ClientResponse> submit(ClientRequest request, ClientRequest form) {
-        return submit("", request, form);
+        return submit("", request);
     }
 
     /** @param group empty unless groups share this link */
-    CompletableFuture<ClientResponse> submit(String group, ClientRequest request, ClientRequest form) {
-        PendingRequest sent = new PendingRequest(lastId.incrementAndGet(), request, form, times.timeoutMillis(request));
+    CompletableFuture<ClientResponse> submit(String group, ClientRequest request) {
+        PendingRequest sent = new PendingRequest(lastId.incrementAndGet(), request, times.timeoutMillis(request));
         sent.setGroup(group);
         if (sent.size() > limits.maxFrameBytes()) {
             return CompletableFuture.completedFuture(new ClientResponse.Invalid("the request has " + sent.size()

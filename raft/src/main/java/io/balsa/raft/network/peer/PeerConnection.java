@@ -381,7 +381,7 @@ final class PeerConnection {
             // Before the groups are told. A group that starts at this moment may be told twice, but never not at all.
             connectedTo = target;
             all.connected(peer, welcome.clientAddress());
-            outbox.open(channel, welcome.version());
+            outbox.open(channel);
             all.memberMessages().opened(peer, channel, welcome.reply().getTakesMemberMessages());
             LOG.info("{} is connected to node {} at {}", all.self(), peer, target);
             return new OutboundPeer(all, PeerConnection.this);

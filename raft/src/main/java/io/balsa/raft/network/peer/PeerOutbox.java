@@ -45,7 +45,6 @@ final class PeerOutbox {
     private volatile Channel connected;
     // Used on the event loop only.
     private boolean isSendingSnapshot;
-    private int version;
 
     /** @param loop the event loop of the connections to this peer */
     PeerOutbox(PeerConnections all, NodeId peer, EventLoop loop) {
@@ -111,14 +110,9 @@ final class PeerOutbox {
 
     // ---- the event loop --------------------------------------------------------------------------------------------
 
-    /**
-     * Sends on this connection from now on.
-     *
-     * @param protocolVersion the version that was agreed in the handshake
-     */
-    void open(Channel channel, int protocolVersion) {
+    /** Sends on this connection from now on. */
+    void open(Channel channel) {
         dropAll();
-        version = protocolVersion;
         connected = channel;
     }
 
@@ -192,7 +186,7 @@ final class PeerOutbox {
     private void append(GroupQueues.Waiting message, ByteBuf frames) {
         int start = frames.writerIndex();
         try {
-            PeerCodec.write(message.group(), message.message(), version, frames);
+            PeerCodec.write(message.group(), message.message(), frames);
         } catch (InvariantViolation damage) {
             frames.writerIndex(start);
             execute(() -> all.groups().damaged(message.group(), damage));

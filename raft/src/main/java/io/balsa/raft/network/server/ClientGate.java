@@ -91,7 +91,8 @@ final class ClientGate implements HandshakeAcceptor.Gate {
             if (!capacity.tryAdmit(
                     channel,
                     (long) limits.maxConnections() + ClientPurpose.of(hello).reserve())) {
-                return CompletableFuture.completedFuture(tooMany(host, hello));
+                return CompletableFuture.completedFuture(
+                        refuse(host, HelloReply.Verdict.TOO_MANY_CLIENTS, atLimit(self.nodeId(), limits)));
             }
             Listener.exempt(channel);
         }
@@ -126,18 +127,6 @@ final class ClientGate implements HandshakeAcceptor.Gate {
         return "node " + node + " has reached its limit of " + limits.maxConnections()
                 + " client connections (network.max_connections, by default derived from the heap and the limit of open files);"
                 + " a retry can succeed when other clients have disconnected";
-    }
-
-    private Decision tooMany(String host, Hello hello) {
-        HelloReply reply = Handshake.refuse(self, HelloReply.Verdict.TOO_MANY_CLIENTS, atLimit(self.nodeId(), limits));
-        if (!hello.getBootId().isEmpty() && hello.getGroup().isEmpty()) {
-            // A client of a preview. The first one shows the reason only with a verdict that it knows.
-            reply = reply.toBuilder()
-                    .setVerdict(HelloReply.Verdict.WRONG_KIND)
-                    .clearClientAddress()
-                    .build();
-        }
-        return new Decision(host, reply, null, 0);
     }
 
     private CompletableFuture<RaftService> serviceFor(Hello hello, Channel channel) {

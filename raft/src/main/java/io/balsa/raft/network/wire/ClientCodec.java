@@ -11,7 +11,6 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.CertificateLife;
@@ -103,7 +102,7 @@ public final class ClientCodec {
             frame.setPropose(ClientRequestFrame.Propose.newBuilder()
                     .setCommand(wrap(r.command()))
                     .setUpkeep(r.isUpkeep())
-                    .setTimeoutMillis(CommandTimeout.millisOf(r.trace()))
+                    .setTimeoutMillis(r.timeoutMillis())
                     .setTrace(wrap(r.trace().traceParent())));
         } else if (request instanceof ClientRequest.Read r) {
             frame.setRead(ClientRequestFrame.Read.newBuilder()
@@ -151,9 +150,9 @@ public final class ClientCodec {
                 new ClientRequest.Propose(
                         frame.getPropose().getCommand().toByteArray(),
                         frame.getPropose().getUpkeep(),
-                        CommandTimeout.attach(
-                                RequestTrace.of(frame.getPropose().getTrace().toByteArray()),
-                                frame.getPropose().getTimeoutMillis()));
+                        RequestTrace.of(frame.getPropose().getTrace().toByteArray()),
+                        frame.getPropose().getTimeoutMillis(),
+                        false);
             case READ -> {
                 ClientRequestFrame.Read read = frame.getRead();
                 yield read(
@@ -194,7 +193,6 @@ public final class ClientCodec {
                 request.getPart(), request.getContent().toByteArray(), request.getChange(), request.getTimeoutMillis());
     }
 
-    /** A read, or what an older client sends as one. */
     static ClientRequest read(
             ClientRequestFrame.Read.Consistency consistency,
             long minIndex,
@@ -203,8 +201,8 @@ public final class ClientCodec {
             RequestTrace trace)
             throws MalformedFrameException {
         require(timeoutMillis > 0, "a read without a timeout");
-        return PartReads.understand(new ClientRequest.Read(
-                fromProto(consistency), notNegative(minIndex, "minimal index"), query, timeoutMillis, trace));
+        return new ClientRequest.Read(
+                fromProto(consistency), notNegative(minIndex, "minimal index"), query, timeoutMillis, trace);
     }
 
     public static ClientResponseFrame toFrame(long correlationId, ClientResponse response) {

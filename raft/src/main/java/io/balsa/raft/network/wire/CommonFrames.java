@@ -4,7 +4,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RequestTrace;
@@ -64,9 +63,7 @@ public final class CommonFrames {
             return bytesSize(ClientRequestFrame.Propose.COMMAND_FIELD_NUMBER, propose.command())
                     + numberSize(ClientRequestFrame.Propose.UPKEEP_FIELD_NUMBER, propose.isUpkeep() ? 1 : 0)
                     + traceSize(ClientRequestFrame.Propose.TRACE_FIELD_NUMBER, propose.trace())
-                    + numberSize(
-                            ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER,
-                            CommandTimeout.millisOf(propose.trace()));
+                    + numberSize(ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER, propose.timeoutMillis());
         } else if (request instanceof ClientRequest.Read read && !read.isWatched()) {
             return numberSize(
                             ClientRequestFrame.Read.CONSISTENCY_FIELD_NUMBER,
@@ -104,10 +101,7 @@ public final class CommonFrames {
                 writeBytes(output, ClientRequestFrame.Propose.COMMAND_FIELD_NUMBER, propose.command());
                 writeNumber(output, ClientRequestFrame.Propose.UPKEEP_FIELD_NUMBER, propose.isUpkeep() ? 1 : 0);
                 writeTrace(output, ClientRequestFrame.Propose.TRACE_FIELD_NUMBER, propose.trace());
-                writeNumber(
-                        output,
-                        ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER,
-                        CommandTimeout.millisOf(propose.trace()));
+                writeNumber(output, ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER, propose.timeoutMillis());
             } else if (request instanceof ClientRequest.Read read) {
                 writeHeader(output, ClientRequestFrame.READ_FIELD_NUMBER, bodySize(request));
                 writeNumber(
@@ -269,7 +263,9 @@ public final class CommonFrames {
                     ? new ClientRequest.Propose(
                             bytes(COMMAND),
                             number(UPKEEP) != 0,
-                            CommandTimeout.attach(trace(TRACE_OF_PROPOSE), number(TIMEOUT_OF_PROPOSE)))
+                            trace(TRACE_OF_PROPOSE),
+                            number(TIMEOUT_OF_PROPOSE),
+                            false)
                     : read();
             return tag == NONE ? new Numbered<>(id, request) : null;
         }

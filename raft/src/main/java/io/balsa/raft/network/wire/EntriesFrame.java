@@ -21,9 +21,6 @@ import java.util.List;
  * entries.
  */
 final class EntriesFrame {
-    /** Servers with an older protocol version receive the entries as Protobuf messages. */
-    static final int SINCE_VERSION = 2;
-
     private static final int TAG = PeerFrame.ENTRIES_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int MAX_LENGTH_BYTES = 5;
 

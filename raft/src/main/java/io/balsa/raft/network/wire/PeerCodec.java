@@ -6,7 +6,6 @@ import static io.balsa.raft.network.wire.FrameChecks.require;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
@@ -17,7 +16,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,7 +29,7 @@ public final class PeerCodec {
     public static byte[] encode(Message message) {
         ByteBuf frame = Unpooled.buffer();
         try {
-            write("", message, ProtocolVersions.CURRENT.max(), frame);
+            write("", message, frame);
             return ByteBufUtil.getBytes(frame.skipBytes(FrameDecoder.LENGTH_BYTES));
         } finally {
             frame.release();
@@ -42,12 +40,9 @@ public final class PeerCodec {
      * Appends the frame of a message to a buffer.
      *
      * @param group the group that sends the message; empty in a process with a single group
-     * @param version the protocol version of the connection
      */
-    public static void write(String group, Message message, int version, ByteBuf target) {
-        if (message instanceof Message.AppendEntries append
-                && !append.entries().isEmpty()
-                && version >= EntriesFrame.SINCE_VERSION) {
+    public static void write(String group, Message message, ByteBuf target) {
+        if (message instanceof Message.AppendEntries append && !append.entries().isEmpty()) {
             EntriesFrame.write(group, append, target);
         } else {
             Frames.write(toFrame(group, message), target);
@@ -107,7 +102,7 @@ public final class PeerCodec {
             frame.setRequestVoteResponse(
                     PeerFrame.RequestVoteResponse.newBuilder().setGranted(m.granted()));
         } else if (message instanceof Message.AppendEntries m) {
-            frame.setAppendEntries(appendEntries(m));
+            frame.setAppendEntries(heartbeat(m));
         } else if (message instanceof Message.AppendEntriesAccepted m) {
             frame.setAppendEntriesAccepted(PeerFrame.AppendEntriesAccepted.newBuilder()
                     .setMatchIndex(m.matchIndex())
@@ -140,22 +135,15 @@ public final class PeerCodec {
         return frame.build();
     }
 
-    private static PeerFrame.AppendEntries appendEntries(Message.AppendEntries message) {
-        PeerFrame.AppendEntries.Builder builder = PeerFrame.AppendEntries.newBuilder()
+    /** {@link EntriesFrame} writes the messages that have entries. */
+    private static PeerFrame.AppendEntries heartbeat(Message.AppendEntries message) {
+        return PeerFrame.AppendEntries.newBuilder()
                 .setPrevLogIndex(message.prevLogIndex())
                 .setPrevLogTerm(message.prevLogTerm())
                 .setLeaderCommit(message.leaderCommit())
                 .setMatchIndex(message.matchIndex())
-                .setRound(message.round());
-        for (LogEntry entry : message.entries()) {
-            builder.addEntries(PeerFrame.Entry.newBuilder()
-                    .setIndex(entry.index())
-                    .setTerm(entry.term())
-                    .setType(toProto(entry.type()))
-                    .setTimeMillis(entry.timeMillis())
-                    .setPayload(Frames.wrap(entry.payload())));
-        }
-        return builder.build();
+                .setRound(message.round())
+                .build();
     }
 
     private static PeerFrame.InstallSnapshot installSnapshot(Message.InstallSnapshot message) {
@@ -183,7 +171,7 @@ public final class PeerCodec {
         return group;
     }
 
-    /** @param entries the entries in the form of {@link EntriesFrame}; null if the frame has none in this form */
+    /** @param entries the entries in the form of {@link EntriesFrame}; null if the frame has none */
     private static Message fromFrame(PeerFrame frame, ByteBuffer entries) throws MalformedFrameException {
         NodeId from = nodeId(frame.getFrom());
         NodeId to = nodeId(frame.getTo());
@@ -258,34 +246,16 @@ public final class PeerCodec {
             NodeId from, NodeId to, long term, PeerFrame.AppendEntries m, ByteBuffer entryBytes)
             throws MalformedFrameException {
         EntryChecks checks = new EntryChecks(term, m.getPrevLogIndex(), m.getPrevLogTerm());
-        require(entryBytes == null || m.getEntriesCount() == 0, "its entries in two forms");
         return new Message.AppendEntries(
                 from,
                 to,
                 term,
                 m.getPrevLogIndex(),
                 m.getPrevLogTerm(),
-                entryBytes == null
-                        ? entriesOfVersion1(m.getEntriesList(), checks)
-                        : EntriesFrame.decode(entryBytes, checks),
+                entryBytes == null ? List.of() : EntriesFrame.decode(entryBytes, checks),
                 notNegative(m.getLeaderCommit(), "commit index"),
                 notNegative(m.getMatchIndex(), "match index"),
                 notNegative(m.getRound(), "round"));
-    }
-
-    private static List<LogEntry> entriesOfVersion1(List<PeerFrame.Entry> sent, EntryChecks checks)
-            throws MalformedFrameException {
-        List<LogEntry> entries = new ArrayList<>(sent.size());
-        for (PeerFrame.Entry entry : sent) {
-            require(entry.getIndex() > 0 && entry.getTerm() > 0, "an entry without an index or a term");
-            entries.add(checks.check(new LogEntry(
-                    entry.getIndex(),
-                    entry.getTerm(),
-                    entryType(entry.getTypeValue()),
-                    entry.getTimeMillis(),
-                    entry.getPayload().toByteArray())));
-        }
-        return entries;
     }
 
     private static void requireTwoServers(NodeId from, NodeId to) throws MalformedFrameException {
@@ -342,24 +312,5 @@ public final class PeerCodec {
         notNegative(lastLogTerm, "last term");
         require((lastLogIndex == 0) == (lastLogTerm == 0), "a last index without a last term, or the reverse");
         require(lastLogTerm <= term, "a last term above the term of the message");
-    }
-
-    static PeerFrame.Entry.Type toProto(EntryType type) {
-        return switch (type) {
-            case NO_OP -> PeerFrame.Entry.Type.NO_OP;
-            case COMMAND -> PeerFrame.Entry.Type.COMMAND;
-            case CLOCK -> PeerFrame.Entry.Type.CLOCK;
-            case CONFIGURATION -> PeerFrame.Entry.Type.CONFIGURATION;
-        };
-    }
-
-    static EntryType entryType(int number) throws MalformedFrameException {
-        return switch (number) {
-            case PeerFrame.Entry.Type.NO_OP_VALUE -> EntryType.NO_OP;
-            case PeerFrame.Entry.Type.COMMAND_VALUE -> EntryType.COMMAND;
-            case PeerFrame.Entry.Type.CLOCK_VALUE -> EntryType.CLOCK;
-            case PeerFrame.Entry.Type.CONFIGURATION_VALUE -> EntryType.CONFIGURATION;
-            default -> throw new MalformedFrameException("an entry of an unknown type");
-        };
     }
 }

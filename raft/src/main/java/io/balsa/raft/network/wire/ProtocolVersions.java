@@ -9,8 +9,8 @@ import java.util.OptionalInt;
  * @param max the newest one
  */
 public record ProtocolVersions(int min, int max) {
-    /** The versions that this build supports. Version 2 sends log entries between servers in the bytes that they have on disk. */
-    public static final ProtocolVersions CURRENT = new ProtocolVersions(1, 2);
+    /** The versions that this build supports. */
+    public static final ProtocolVersions CURRENT = new ProtocolVersions(2, 2);
 
     public ProtocolVersions {
         if (min < 1 || max < min) {

@@ -11,7 +11,6 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.sessions.GroupSessions;
-import io.balsa.raft.sessions.SessionCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +51,7 @@ class GroupProposerRandomTest {
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
             if (!(request instanceof ClientRequest.Propose command)) {
-                return CompletableFuture.completedFuture(new ClientResponse.Answer(index, SessionCommand.support()));
+                return CompletableFuture.completedFuture(new ClientResponse.Invalid("only commands are served"));
             }
             inFlight.add(new Sent(command, new CompletableFuture<>()));
             return inFlight.get(inFlight.size() - 1).response();

@@ -138,7 +138,7 @@ class NettyMemberMessagesTest {
                 connection.readFrame(Hello.parser());
                 connection.writeFrame(HelloReply.newBuilder()
                         .setVerdict(HelloReply.Verdict.WELCOME)
-                        .setVersion(1)
+                        .setVersion(2)
                         .setClusterId("test")
                         .setNodeId("b")
                         .setStoreId(ByteString.copyFrom(NodeIdentity.randomId()))

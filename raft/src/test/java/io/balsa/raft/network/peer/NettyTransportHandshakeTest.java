@@ -154,7 +154,7 @@ class NettyTransportHandshakeTest {
     private static HelloReply.Builder welcome(String node) {
         return HelloReply.newBuilder()
                 .setVerdict(Verdict.WELCOME)
-                .setVersion(1)
+                .setVersion(2)
                 .setClusterId("test")
                 .setNodeId(node);
     }
@@ -248,8 +248,8 @@ class NettyTransportHandshakeTest {
     void olderAndNewerServersFormOneCluster() {
         RecordingReceiver atOld = new RecordingReceiver();
         RecordingReceiver atNew = new RecordingReceiver();
-        NettyTransport old = transport("test", A, new ProtocolVersions(1, 1), B);
-        NettyTransport updated = transport("test", B, new ProtocolVersions(1, 2), A);
+        NettyTransport old = transport("test", A, new ProtocolVersions(1, 2), B);
+        NettyTransport updated = transport("test", B, ProtocolVersions.CURRENT, A);
         old.start(atOld);
         updated.start(atNew);
         connect(old, B, updated);
@@ -262,7 +262,7 @@ class NettyTransportHandshakeTest {
     @Tag("case-93")
     void serversWithoutACommonVersionRefuseEachOther() {
         NettyTransport old = transport("test", A, new ProtocolVersions(1, 1), B);
-        NettyTransport updated = transport("test", B, new ProtocolVersions(2, 2), A);
+        NettyTransport updated = transport("test", B, ProtocolVersions.CURRENT, A);
         old.start(new RecordingReceiver());
         updated.start(new RecordingReceiver());
         connect(old, B, updated);

@@ -3,7 +3,6 @@ package io.balsa.raft.network.server;
 import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
@@ -110,14 +109,5 @@ class ConnectionLimitTest {
         assertThat(open.get(1).greet(RawConnection.clientHello("")).getVerdict())
                 .isEqualTo(Verdict.TOO_MANY_CLIENTS);
         assertThat(operator.readFrame(HelloReply.parser()).getVerdict()).isEqualTo(Verdict.WELCOME);
-    }
-
-    @Test
-    void aClientOfTheFirstPreviewGetsTheReasonWithAVerdictThatItKnows() throws IOException {
-        HelloReply reply =
-                connect().greet(RawConnection.clientHello("").setBootId(ByteString.copyFrom(NodeIdentity.randomId())));
-        assertThat(reply.getVerdict()).isEqualTo(Verdict.WRONG_KIND);
-        assertThat(reply.getClientAddress()).isEmpty();
-        assertThat(reply.getReason()).contains("limit of 1 client connections");
     }
 }

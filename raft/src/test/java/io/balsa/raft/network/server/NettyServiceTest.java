@@ -17,7 +17,6 @@ import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.testrules.TestSeeds;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,9 +93,6 @@ class NettyServiceTest {
         NettyRaftService client = connect(serve(service));
         for (ClientRequest request : random.everyRequest()) {
             for (ClientResponse response : random.everyResponse()) {
-                if (request instanceof ClientRequest.ForPart && response instanceof ClientResponse.Status) {
-                    continue; // This is the answer of an older server.
-                }
                 CompletableFuture<ClientResponse> answer = client.submit(request);
                 FakeService.Parked parked = service.parked.take();
                 // Without a leader to forward to, the port serves the request itself.
@@ -184,29 +179,6 @@ class NettyServiceTest {
         CompletableFuture<ClientResponse> next = client.submit(propose(2));
         service.parked.take().answer().complete(new ClientResponse.NotLeader(Optional.empty()));
         assertThat(get(next)).isInstanceOfAny(ClientResponse.NotLeader.class, ClientResponse.Unknown.class);
-    }
-
-    /** The server sees only the question for its status in the first frame. The read then says that it is a change, if it is lost. */
-    @Test
-    @Tag("case-93")
-    @Tag("case-106")
-    void anOlderServerGetsARequestForAnotherPartAsARead() throws Exception {
-        FakeService service = FakeService.parkingAll();
-        NettyServiceServer server = serve(service, withCloseTimeout(0));
-        NettyRaftService client = connect(server);
-        NodeStatus status = new RandomFrames(1)
-                .everyResponse().stream()
-                        .flatMap(response -> response instanceof ClientResponse.Status there
-                                ? Stream.of(there.status())
-                                : Stream.empty())
-                        .findFirst()
-                        .orElseThrow();
-        ClientRequest.ForPart change = new ClientRequest.ForPart("balsa-later", new byte[] {7}, true, 60_000);
-        CompletableFuture<ClientResponse> answer = client.submit(change);
-        service.parked.take().answer().complete(new ClientResponse.Status(status));
-        assertThat(service.parked.take().request()).isInstanceOf(ClientRequest.Read.class);
-        server.close();
-        assertThat(get(answer)).isInstanceOf(ClientResponse.Unknown.class);
     }
 
     @Test

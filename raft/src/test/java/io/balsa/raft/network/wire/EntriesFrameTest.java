@@ -3,7 +3,6 @@ package io.balsa.raft.network.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
@@ -35,10 +34,10 @@ class EntriesFrameTest {
         return new Message.AppendEntries(A, B, 3, 7, 2, entries, 7, 3, 1L << 40);
     }
 
-    private static byte[] contentOf(Message message, int version) {
+    private static byte[] contentOf(Message message) {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
         ByteBuf frame = allocator.ioBuffer();
-        PeerCodec.write("orders", message, version, frame);
+        PeerCodec.write("orders", message, frame);
         assertThat(frame.readInt()).isEqualTo(frame.readableBytes());
         byte[] content = ByteBufUtil.getBytes(frame);
         frame.release();
@@ -47,30 +46,19 @@ class EntriesFrameTest {
     }
 
     @Test
-    void messagesArriveAsTheyWereSentInBothVersions() throws Exception {
+    void messagesArriveAsTheyWereSent() throws Exception {
         for (Message.AppendEntries message : List.of(message(), message(0), message(3, 0, 100), message(1 << 20, 5))) {
-            for (int version = 1; version <= EntriesFrame.SINCE_VERSION; version++) {
-                PeerCodec.Received received =
-                        PeerCodec.decode(Unpooled.directBuffer().writeBytes(contentOf(message, version)));
-                assertThat(received.group()).isEqualTo("orders");
-                assertThat(received.message()).isEqualTo(message);
-            }
+            PeerCodec.Received received =
+                    PeerCodec.decode(Unpooled.directBuffer().writeBytes(contentOf(message)));
+            assertThat(received.group()).isEqualTo("orders");
+            assertThat(received.message()).isEqualTo(message);
         }
-    }
-
-    @Test
-    void serversOfVersion1GetEntriesAsMessages() throws Exception {
-        PeerFrame frame = PeerFrame.parseFrom(contentOf(message(3, 4), 1));
-        assertThat(frame.getEntries()).isEqualTo(ByteString.EMPTY);
-        assertThat(frame.getAppendEntries().getEntriesList())
-                .extracting(PeerFrame.Entry::getIndex)
-                .containsExactly(8L, 9L);
     }
 
     @Test
     void framesThatArrivedInSeveralReadsAreRead() throws Exception {
         Message.AppendEntries message = message(3, 0, 100);
-        byte[] content = contentOf(message, EntriesFrame.SINCE_VERSION);
+        byte[] content = contentOf(message);
         for (int cut = 1; cut < content.length; cut++) {
             ByteBuf pieces = Unpooled.wrappedBuffer(
                     Unpooled.copiedBuffer(content, 0, cut), Unpooled.copiedBuffer(content, cut, content.length - cut));
@@ -104,16 +92,15 @@ class EntriesFrameTest {
     @Test
     void entriesMayAlsoComeLast() throws Exception {
         Message.AppendEntries message = message(3, 4);
-        byte[] reordered = PeerFrame.parseFrom(contentOf(message, 2)).toByteArray();
-        assertThat(reordered[0]).isNotEqualTo(contentOf(message, 2)[0]);
+        byte[] reordered = PeerFrame.parseFrom(contentOf(message)).toByteArray();
+        assertThat(reordered[0]).isNotEqualTo(contentOf(message)[0]);
         assertThat(PeerCodec.decodeMessage(reordered)).isEqualTo(message);
     }
 
     @Test
     void aChecksumTravelsWithItsEntry() throws Exception {
         Message.AppendEntries message = message(3);
-        Message.AppendEntries received =
-                (Message.AppendEntries) PeerCodec.decodeMessage(contentOf(message, EntriesFrame.SINCE_VERSION));
+        Message.AppendEntries received = (Message.AppendEntries) PeerCodec.decodeMessage(contentOf(message));
         int checksum = received.entries().get(0).checksum();
         assertThat(checksum).isEqualTo(message.entries().get(0).checksum()).isNotEqualTo(LogEntry.NO_CHECKSUM);
     }
@@ -124,7 +111,7 @@ class EntriesFrameTest {
         long seed = TestSeeds.seed();
         System.out.println("EntriesFrameTest: seed " + seed);
         Random random = new Random(seed);
-        byte[] content = contentOf(message(50, 100), EntriesFrame.SINCE_VERSION);
+        byte[] content = contentOf(message(50, 100));
         int firstEntry = 6;
         int entryBytes = 33 + 50 + 33 + 100;
         for (int i = 0; i < 1_000; i++) {
@@ -136,7 +123,7 @@ class EntriesFrameTest {
 
     @Test
     void entriesTwiceOrInAnotherMessageAreRefused() throws Exception {
-        PeerFrame frame = PeerFrame.parseFrom(contentOf(message(3), 2));
+        PeerFrame frame = PeerFrame.parseFrom(contentOf(message(3)));
         byte[] twice =
                 PeerFrame.newBuilder().setEntries(frame.getEntries()).build().toByteArray();
         assertThatThrownBy(() -> PeerCodec.decodeMessage(concat(twice, frame.toByteArray())))

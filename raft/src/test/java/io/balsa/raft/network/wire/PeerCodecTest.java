@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import io.balsa.raft.core.Entries;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.RandomFrames;
 import io.balsa.raft.network.peer.PeerReplies;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.EntryBytes;
 import io.balsa.raft.proto.ClientRequestFrame;
 import io.balsa.raft.proto.ClientResponseFrame;
 import io.balsa.raft.proto.Hello;
@@ -19,7 +23,7 @@ import io.balsa.raft.proto.PeerFrame;
 import io.balsa.testrules.TestSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -99,12 +103,10 @@ class PeerCodecTest {
 
     @Test
     @Tag("case-93")
-    void requestsForOtherPartsOfAServerAreReadsForOlderVersions() throws MalformedFrameException {
+    void aRequestForAnotherPartOfAServerTravelsInAStatusFrame() throws MalformedFrameException {
         ClientRequest.ForPart request = new ClientRequest.ForPart("balsa-cap-data", new byte[] {7}, false, 9);
         assertThat(ClientCodec.toFrame(1, request).getRequestCase()).isEqualTo(ClientRequestFrame.RequestCase.STATUS);
-        ClientRequest.Read older = PartReads.of(request);
-        assertThat(older.query()).isEqualTo("\0balsa-cap-data\7".getBytes(StandardCharsets.US_ASCII));
-        assertThat(ClientCodec.decodeRequest(ClientCodec.encode(1, older)))
+        assertThat(ClientCodec.decodeRequest(ClientCodec.encode(1, request)))
                 .usingRecursiveComparison()
                 .isEqualTo(request);
     }
@@ -221,22 +223,15 @@ class PeerCodecTest {
         refuses(frame -> append(frame).setLeaderCommit(-1));
         refuses(frame -> append(frame).setRound(-1));
         refuses(frame -> append(frame).setMatchIndex(-1));
-        refuses(frame -> entry(frame, 0).setIndex(10));
-        refuses(frame -> entry(frame, 1).setIndex(13));
-        refuses(frame -> entry(frame, 1).setIndex(-5));
-        refuses(frame -> entry(frame, 0).setTerm(0));
-        refuses(frame -> entry(frame, 0).setTerm(2));
-        refuses(frame -> entry(frame, 1).setTerm(3));
-        refuses(frame -> entry(frame, 1).setTerm(6));
-        refuses(frame -> entry(frame, 1).setTimeMillis(99));
-        refuses(frame -> entry(frame, 1).setTimeMillis(-1));
-        refuses(frame -> entry(frame, 0).setTypeValue(0));
-        refuses(frame -> entry(frame, 0).setTypeValue(77));
-        refuses(frame -> entry(frame, 0).setPayload(ByteString.copyFromUtf8("a no-op has none")));
-        refuses(frame -> {
-            append(frame).setPrevLogIndex(Long.MAX_VALUE);
-            entry(frame, 0).setIndex(Long.MIN_VALUE);
-        });
+        refuses(frame -> append(frame).setPrevLogIndex(9));
+        refuses(frame -> append(frame).setPrevLogIndex(Long.MAX_VALUE));
+        refuses(frame -> frame.setEntries(entries(noOp(11, 4, 100), noOp(13, 5, 100))));
+        refuses(frame -> frame.setEntries(entries(noOp(11, 2, 100))));
+        refuses(frame -> frame.setEntries(entries(noOp(11, 4, 100), noOp(12, 3, 100))));
+        refuses(frame -> frame.setEntries(entries(noOp(11, 4, 100), noOp(12, 6, 100))));
+        refuses(frame -> frame.setEntries(entries(noOp(11, 4, 100), noOp(12, 5, 99))));
+        refuses(frame -> frame.setEntries(entries(noOp(11, 4, -1))));
+        refuses(frame -> frame.setEntries(entries(new LogEntry(11, 4, EntryType.NO_OP, 100, new byte[1]))));
     }
 
     @Test
@@ -268,25 +263,25 @@ class PeerCodecTest {
         return frame.getAppendEntriesBuilder();
     }
 
-    private static PeerFrame.Entry.Builder entry(PeerFrame.Builder frame, int position) {
-        return append(frame).getEntriesBuilder(position);
+    private static LogEntry noOp(long index, long term, long timeMillis) {
+        return new LogEntry(index, term, EntryType.NO_OP, timeMillis, new byte[0]);
+    }
+
+    private static ByteString entries(LogEntry... entries) {
+        ByteString bytes = ByteString.EMPTY;
+        for (LogEntry entry : entries) {
+            Entries one = Entries.copyOf(List.of(entry));
+            ByteBuffer buffer = ByteBuffer.allocate(Math.toIntExact(EntryBytes.lengthOf(one)));
+            EntryBytes.write(one, buffer);
+            bytes = bytes.concat(ByteString.copyFrom(buffer.array()));
+        }
+        return bytes;
     }
 
     private static void refuses(Consumer<PeerFrame.Builder> damage) {
         PeerFrame.Builder frame = PeerFrame.newBuilder().setFrom("a").setTo("b").setTerm(5);
         append(frame).setPrevLogIndex(10).setPrevLogTerm(3).setLeaderCommit(9);
-        append(frame)
-                .addEntriesBuilder()
-                .setIndex(11)
-                .setTerm(4)
-                .setTimeMillis(100)
-                .setType(PeerFrame.Entry.Type.NO_OP);
-        append(frame)
-                .addEntriesBuilder()
-                .setIndex(12)
-                .setTerm(5)
-                .setTimeMillis(100)
-                .setType(PeerFrame.Entry.Type.COMMAND);
+        frame.setEntries(entries(noOp(11, 4, 100), noOp(12, 5, 100)));
         assertThat(catchMalformed(frame.build().toByteArray())).isNull();
         damage.accept(frame);
         assertMalformed(frame.build().toByteArray());

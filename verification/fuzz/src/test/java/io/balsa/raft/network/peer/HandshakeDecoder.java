@@ -74,7 +74,7 @@ public final class HandshakeDecoder implements Decoder {
                 : hello.toBuilder()
                         .setMagic(hello().getMagic())
                         .setMinVersion(1)
-                        .setMaxVersion(1 + choices.below(3))
+                        .setMaxVersion(2 + choices.below(3))
                         .setClusterId("a")
                         .build();
     }
@@ -193,7 +193,7 @@ public final class HandshakeDecoder implements Decoder {
     public List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>(MessageFiller.anyDecisions(40, 200));
         seeds.add(RawInput.of(RawInput.of(RawInput.of(new byte[20]))));
-        HelloReply reply = Handshake.judge(hello(), Hello.Kind.PEER, IDENTITY, new ProtocolVersions(1, 1));
+        HelloReply reply = Handshake.judge(hello(), Hello.Kind.PEER, IDENTITY, ProtocolVersions.CURRENT);
         byte[] welcome = RawInput.of(RawInput.of(reply.toByteArray()));
         welcome[1] = 1;
         seeds.add(welcome);

@@ -128,8 +128,8 @@ public final class SimulatedPath implements LinkLoop {
 
         @Override
         public void send(PendingRequest request) {
-            byte[] frame = ClientFrames.encode(request.form());
-            boolean isWatched = request.form() instanceof ClientRequest.Read read && read.isWatched();
+            byte[] frame = ClientFrames.encode(request.request());
+            boolean isWatched = request.request() instanceof ClientRequest.Read read && read.isWatched();
             requests.write(frame.length, () -> serve(request.id(), ClientFrames.request(frame), isWatched));
         }
 

@@ -264,6 +264,25 @@ class CommandsTest {
         assertThat(keys().get("a").orElseThrow().text()).isEqualTo("größe");
     }
 
+    @Test
+    void anEmptyPipeOverwritesNoValue() {
+        String cluster = "--cluster=" + node.node().clientAddress();
+        keys().put("a", "kept");
+        InputStream before = System.in;
+        try {
+            System.setIn(InputStream.nullInputStream());
+            StringWriter err = new StringWriter();
+            assertThat(run(new StringWriter(), err, "kv", "put", "a", "-")).isEqualTo(ExitCode.USAGE.code());
+            assertThat(err.toString()).contains("standard input is empty");
+        } finally {
+            System.setIn(before);
+        }
+        assertThat(keys().get("a").orElseThrow().text()).isEqualTo("kept");
+
+        Cli.run("kv", "put", cluster, "a", "").succeeded();
+        assertThat(keys().get("a").orElseThrow().text()).isEmpty();
+    }
+
     // ---- outputs that end ------------------------------------------------------------------------------------------
 
     /** Takes some lines, and then fails like a full disk, or like a pipe whose reader has ended. */

@@ -227,6 +227,17 @@ public final class KvCommand {
         if (!value.equals(STANDARD_INPUT)) {
             return UnicodeText.encode("the value", value);
         }
+        byte[] input = standardInput();
+        if (input.length == 0) {
+            // A command that fails before a pipe leaves it empty, and the shell does not report that.
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "standard input is empty, so nothing was written; for an empty value, pass \"\" instead of -");
+        }
+        return input;
+    }
+
+    static byte[] standardInput() {
         try {
             byte[] input = System.in.readNBytes(MAX_INPUT_BYTES + 1);
             if (input.length > MAX_INPUT_BYTES) {

@@ -1,6 +1,5 @@
 package io.balsa.server.command;
 
-import io.balsa.server.ByteOrderMark;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.TextFiles;
@@ -8,8 +7,7 @@ import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -57,13 +55,11 @@ final class NewPassword {
 
     static String piped(String user, InputStream input) {
         try {
-            BufferedReader lines =
-                    new BufferedReader(new InputStreamReader(TextFiles.utf8(input), StandardCharsets.UTF_8));
+            BufferedReader lines = new BufferedReader(TextFiles.open(input));
             String password = "";
             // It reads no further than the password, since the writer may keep the pipe open.
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                String text = ByteOrderMark.cutFrom(line);
-                password = text.isEmpty() ? password : text;
+                password = line.isEmpty() ? password : line;
                 if (!password.isBlank()) {
                     break;
                 }
@@ -72,6 +68,8 @@ final class NewPassword {
                 throw failure("standard input has no password for " + user + "; write it there, or use " + OPTION);
             }
             return PasswordPrompt.exactly(password);
+        } catch (CharacterCodingException e) {
+            throw failure("the password in standard input " + TextFiles.NOT_UTF_8);
         } catch (IOException e) {
             throw failure("standard input can't be read: " + e.getMessage());
         }

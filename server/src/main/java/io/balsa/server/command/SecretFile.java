@@ -40,7 +40,7 @@ final class SecretFile {
         try {
             text = TextFiles.decode("it", content);
         } catch (IllegalArgumentException e) {
-            throw failure(option, file, "is no text in UTF-8");
+            throw failure(option, file, TextFiles.NOT_UTF_8);
         }
         List<String> lines = TextFiles.filledLines(text);
         if (lines.isEmpty()) {

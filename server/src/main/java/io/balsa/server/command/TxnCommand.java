@@ -9,7 +9,6 @@ import io.balsa.server.json.TransactionRequest;
 import io.balsa.server.json.WordReader;
 import io.balsa.statemachine.transaction.ActionResult;
 import io.balsa.statemachine.transaction.TransactionResult;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +74,7 @@ public final class TxnCommand extends ClusterCommand {
             if (!words.equals(List.of("-"))) {
                 return TransactionRequest.of(words);
             }
-            byte[] input = TextFiles.decode("the text", KvCommand.bytesOf("-")).getBytes(StandardCharsets.UTF_8);
+            String input = TextFiles.decode("standard input", KvCommand.standardInput());
             return WordReader.isJson(input)
                     ? TransactionRequest.of(JsonFields.of("the transaction", JsonReader.read(input), "{\"then\":[…]}"))
                     : TransactionRequest.of(WordReader.read(input));

@@ -139,7 +139,7 @@ final class ConfigTree {
         } catch (NoSuchFileException e) {
             throw ConfigException.of(file, "no such file");
         } catch (IllegalArgumentException e) {
-            throw ConfigException.of(file, "not UTF-8 text");
+            throw ConfigException.of(file, e.getMessage());
         } catch (AccessDeniedException e) {
             throw ConfigException.of(file, Files.isDirectory(file) ? "is a directory" : FileOwners.refusalOf(file));
         } catch (IOException e) {

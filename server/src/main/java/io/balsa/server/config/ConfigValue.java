@@ -85,7 +85,7 @@ record ConfigValue(Path file, int line, String path, String written, String text
             }
             return String.join("\n", TextFiles.filledLines(TextFiles.decode(name, read)));
         } catch (IllegalArgumentException e) {
-            throw wrong(name + " is not UTF-8 text");
+            throw wrong(name + " " + TextFiles.NOT_UTF_8);
         } catch (NoSuchFileException e) {
             throw wrong("there is no file " + name);
         } catch (IOException e) {

@@ -1,9 +1,9 @@
 package io.balsa.server.http;
 
 import io.balsa.statemachine.session.UnicodeText;
-import java.io.ByteArrayOutputStream;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,6 @@ import java.util.regex.Pattern;
  */
 record Target(Optional<String> host, String path, String query) {
     private static final Pattern WHOLE_ADDRESS = Pattern.compile("(?i)https?://([^/?]*)(.*)");
-    private static final int ESCAPE_DIGITS = 2;
 
     /** @param target from the first line of the request; each character is one byte */
     static Target of(String target) {
@@ -56,33 +55,21 @@ record Target(Optional<String> host, String path, String query) {
     }
 
     private static String decode(String what, String encoded) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(encoded.length());
-        for (int i = 0; i < encoded.length(); i++) {
-            char c = encoded.charAt(i);
-            if (c == '#') {
-                throw ApiException.invalid(what + " has a '#', which ends an address; write %23 for this character");
-            } else if (c == '%') {
-                bytes.write(escaped(what, encoded, i));
-                i += ESCAPE_DIGITS;
-            } else {
-                bytes.write(c == '+' ? ' ' : c);
-            }
+        if (encoded.indexOf('#') >= 0) {
+            throw ApiException.invalid(what + " has a '#', which ends an address; write %23 for this character");
         }
+        String bytes;
         try {
-            return UnicodeText.decode(what, bytes.toByteArray());
-        } catch (IllegalArgumentException notText) {
-            throw ApiException.invalid(notText.getMessage());
-        }
-    }
-
-    private static int escaped(String what, String encoded, int percent) {
-        int end = percent + 1 + ESCAPE_DIGITS;
-        if (end > encoded.length()
-                || !HexFormat.isHexDigit(encoded.charAt(percent + 1))
-                || !HexFormat.isHexDigit(encoded.charAt(percent + 2))) {
+            // Netty's own UTF-8 would replace malformed bytes, so that different names became equal.
+            bytes = QueryStringDecoder.decodeComponent(encoded, StandardCharsets.ISO_8859_1);
+        } catch (IllegalArgumentException malformed) {
             throw ApiException.invalid(
                     what + " has a '%' that two hexadecimal digits do not follow; write %25 for this character");
         }
-        return HexFormat.fromHexDigits(encoded, percent + 1, end);
+        try {
+            return UnicodeText.decode(what, bytes.getBytes(StandardCharsets.ISO_8859_1));
+        } catch (IllegalArgumentException notText) {
+            throw ApiException.invalid(notText.getMessage());
+        }
     }
 }

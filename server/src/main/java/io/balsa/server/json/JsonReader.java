@@ -1,21 +1,25 @@
 package io.balsa.server.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import io.balsa.server.ByteOrderMark;
+import io.balsa.server.TextFiles;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -35,6 +39,9 @@ public final class JsonReader {
     /** Each takes far more memory than its text. The largest transaction has less than a third of them. */
     public static final int MAX_TOKENS = 100_000;
 
+    /** The limit of one value in a stream. A key's value has up to six characters per byte, if all are escaped. */
+    public static final int MAX_CHARS = Math.toIntExact(8 * StateLimit.VALUE_BYTES.value());
+
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
@@ -44,25 +51,39 @@ public final class JsonReader {
                     .maxNestingDepth(MAX_DEPTH)
                     .maxNumberLength(MAX_NUMBER_CHARS)
                     // Without any limit, the parser does not count.
-                    .maxTokenCount(Integer.MAX_VALUE)
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxTokenCount(Long.MAX_VALUE)
+                    .maxNameLength(MAX_CHARS)
+                    .maxStringLength(MAX_CHARS)
                     .build())
             .build();
 
     /** Where a value began, in the words of Jackson, which does not know the source. */
-    private static final Pattern PLACE = Pattern.compile(" \\((?:start marker )?at \\[Source: [^]]*]\\)");
+    private static final Pattern PLACE =
+            Pattern.compile(" \\((?:start marker |for \\w+ starting )?at \\[Source: [^]]*]\\)");
 
-    private JsonReader() {}
+    /** Jackson quotes a word that lacks its quotes, which may be a password. */
+    private static final Pattern WORD = Pattern.compile("(?<=Unrecognized token) '[^']*'");
+
+    private final JsonParser parser;
+    /** Where the value begins, from which its limits count. */
+    private final long firstToken;
+
+    private final long firstChar;
+
+    private JsonReader(JsonParser parser) {
+        this.parser = parser;
+        this.firstToken = parser.currentTokenCount();
+        this.firstChar = parser.currentLocation().getCharOffset();
+    }
 
     /**
      * Reads a value.
      *
-     * @param utf8 the whole text
+     * @param content the whole text
      * @throws IllegalArgumentException with a message for the user, if the text is not one JSON value in UTF-8
      */
-    public static Object read(byte[] utf8) {
-        return read(ByteOrderMark.cutFrom(UnicodeText.decode("the text", utf8)));
+    public static Object read(byte[] content) {
+        return read(TextFiles.decode("the text", content));
     }
 
     /** Like {@link #read(byte[])}. */
@@ -76,48 +97,72 @@ public final class JsonReader {
                 throw new IllegalArgumentException("this is not valid JSON: more text follows the value");
             }
             return value;
-        } catch (StreamConstraintsException e) {
-            throw new IllegalArgumentException(
-                    "the JSON text has more than " + MAX_DEPTH + " levels, or a number of more than " + MAX_NUMBER_CHARS
-                            + " characters",
-                    e);
         } catch (JsonProcessingException e) {
-            // The parser checks the names of fields itself, and UnicodeText checks the values.
-            boolean isBrokenName = e.getOriginalMessage().contains("surrogate pair in field name")
-                    || e.getOriginalMessage().contains("surrogate in field name");
-            throw new IllegalArgumentException(
-                    "this is not valid JSON: "
-                            + (isBrokenName
-                                    ? "the name of a field has half of a surrogate pair"
-                                    : PLACE.matcher(e.getOriginalMessage()).replaceAll(""))
-                            + (e.getLocation() == null
-                                    ? ""
-                                    : ", at character " + (e.getLocation().getCharOffset() + 1)),
-                    e);
+            throw failure(e, at -> "character " + (at.getCharOffset() + 1));
         } catch (IOException e) {
             throw new UncheckedIOException("a text is in memory", e);
         }
     }
 
-    private static Object value(JsonParser parser) throws IOException {
-        if (parser.currentTokenCount() > MAX_TOKENS) {
+    /** A parser for any number of values, for use with {@link #value} and {@link #failure}. */
+    public static JsonParser parserOf(Reader text) throws IOException {
+        return JSON.createParser(text);
+    }
+
+    /** Reads the value at the parser's current token, which may also be the one after an object's opening brace. */
+    public static Object value(JsonParser parser) throws IOException {
+        return new JsonReader(parser).value();
+    }
+
+    /** A message for the user, which quotes no value. It has no cause, since Jackson's message may quote one. */
+    public static IllegalArgumentException failure(
+            JsonProcessingException malformed, Function<JsonLocation, String> place) {
+        if (malformed instanceof StreamConstraintsException) {
+            return tooLarge();
+        }
+        String problem = malformed.getOriginalMessage();
+        // The parser checks the names of fields itself, and UnicodeText checks the values.
+        if (problem.contains("surrogate pair in field name") || problem.contains("surrogate in field name")) {
+            problem = "the name of a field has half of a surrogate pair";
+        }
+        JsonLocation at = malformed.getLocation();
+        return new IllegalArgumentException("this is not valid JSON: "
+                + WORD.matcher(PLACE.matcher(problem).replaceAll("")).replaceAll("")
+                + (at == null ? "" : ", at " + place.apply(at)));
+    }
+
+    private static IllegalArgumentException tooLarge() {
+        return new IllegalArgumentException(
+                "the JSON text has more than " + MAX_DEPTH + " levels, a number of more than " + MAX_NUMBER_CHARS
+                        + " characters, or a value of more than " + MAX_CHARS);
+    }
+
+    private Object value() throws IOException {
+        if (parser.currentTokenCount() - firstToken >= MAX_TOKENS) {
             throw new IllegalArgumentException(
                     "the JSON text has more than " + MAX_TOKENS + " names, values and brackets");
         }
+        if (parser.currentLocation().getCharOffset() - firstChar > MAX_CHARS) {
+            throw tooLarge();
+        }
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
+                parser.nextToken();
+                yield value();
+            }
+            case FIELD_NAME, END_OBJECT -> {
                 Map<String, Object> fields = new LinkedHashMap<>();
-                while (parser.nextToken() != JsonToken.END_OBJECT) {
+                for (; !parser.hasToken(JsonToken.END_OBJECT); parser.nextToken()) {
                     String name = whole(parser.currentName());
                     parser.nextToken();
-                    fields.put(name, value(parser));
+                    fields.put(name, value());
                 }
                 yield fields;
             }
             case START_ARRAY -> {
                 List<Object> items = new ArrayList<>();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    items.add(value(parser));
+                    items.add(value());
                 }
                 yield items;
             }

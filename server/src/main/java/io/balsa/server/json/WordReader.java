@@ -1,7 +1,5 @@
 package io.balsa.server.json;
 
-import io.balsa.server.ByteOrderMark;
-import io.balsa.statemachine.session.UnicodeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -20,17 +18,16 @@ public final class WordReader {
     private WordReader() {}
 
     /** Whether a text is a JSON object and no words. */
-    public static boolean isJson(byte[] utf8) {
-        return text(utf8).stripLeading().startsWith("{");
+    public static boolean isJson(String text) {
+        return text.stripLeading().startsWith("{");
     }
 
     /**
      * Reads all words.
      *
-     * @throws IllegalArgumentException with a message for the user, if the text is no UTF-8, or a quote is missing
+     * @throws IllegalArgumentException with a message for the user, if a quote is missing
      */
-    public static List<String> read(byte[] utf8) {
-        String text = text(utf8);
+    public static List<String> read(String text) {
         List<String> words = new ArrayList<>();
         Matcher space = SPACE.matcher(text);
         Matcher word = WORD.matcher(text);
@@ -54,9 +51,5 @@ public final class WordReader {
             case '\'' -> word.substring(1, word.length() - 1);
             default -> word;
         };
-    }
-
-    private static String text(byte[] utf8) {
-        return ByteOrderMark.cutFrom(UnicodeText.decode("the text", utf8));
     }
 }

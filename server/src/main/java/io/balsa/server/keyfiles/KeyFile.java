@@ -1,5 +1,8 @@
 package io.balsa.server.keyfiles;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.server.TextFiles;
 import io.balsa.server.json.JsonFields;
 import io.balsa.server.json.JsonReader;
@@ -8,6 +11,7 @@ import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -16,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * Reads the keys of a file, one at a time, so that it may be of any length. The content tells the format: the lines of {@code kv export}, the JSON of
@@ -31,9 +34,7 @@ public final class KeyFile {
     private static final List<String> CONSUL_FIELDS = List.of("key", "flags", "value", "namespace", "partition");
     private static final List<String> ETCD_FIELDS =
             List.of("key", "value", "create_revision", "mod_revision", "version", "lease");
-    private static final Pattern ETCD_RESPONSE = Pattern.compile("\\{\\s*\"(header|kvs|count|more)\"\\s*");
-    /** As {@code jq} prints an object. */
-    private static final Pattern SEVERAL_LINES = Pattern.compile("\\{\\s*\n.*", Pattern.DOTALL);
+    private static final List<String> ETCD_RESPONSE_FIELDS = List.of("header", "kvs", "count", "more");
 
     private final InputStream source;
     private final Consumer<String> warnings;
@@ -87,66 +88,95 @@ public final class KeyFile {
      * @throws IllegalArgumentException with a message for the user, if the content is wrong
      */
     public void read(Syntax syntax, Consumer<KeyEntry> keys) throws IOException {
-        JsonInput input = new JsonInput(TextFiles.utf8(source));
-        int first = input.skipSpace();
-        // INI and TOML begin with a [section].
-        boolean isJson = first == '{' || (first == '[' && !Character.isLetter(input.peek(1)));
-        if (syntax == Syntax.PROPERTIES || !isJson) {
-            new PropertiesFile(syntax, number -> line = number, warnings).read(input, keys);
-            return;
-        }
-        while (input.skipSpace() != JsonInput.END) {
-            line = input.line();
-            String start = input.peekToColon();
-            if (start.startsWith("[")) {
-                readArray(input, KeyFile::ofConsul, keys);
-            } else if (ETCD_RESPONSE.matcher(start).matches()) {
-                readEtcdResponse(input, keys);
+        ImportText input = new ImportText(TextFiles.open(source));
+        try {
+            int first = input.skipSpace();
+            // INI and TOML begin with a [section].
+            boolean isJson = first == '{' || (first == '[' && !Character.isLetter(input.peek(1)));
+            if (syntax == Syntax.PROPERTIES || !isJson) {
+                new PropertiesFile(syntax, number -> line = number, warnings).read(input, keys);
             } else {
-                keys.accept(
-                        ofAny(fields(SEVERAL_LINES.matcher(start).matches() ? input.readValue() : input.readLine())));
+                new JsonKeys(input, keys).read();
+            }
+        } catch (CharacterCodingException malformed) {
+            line = input.line();
+            throw new IllegalArgumentException(ImportText.NOT_TEXT, malformed);
+        }
+    }
+
+    /** Streams through the arrays and responses around the keys, so that only one key is in memory. */
+    private final class JsonKeys {
+        private final long linesBefore;
+        private final JsonParser parser;
+        private final Consumer<KeyEntry> keys;
+
+        JsonKeys(ImportText input, Consumer<KeyEntry> keys) throws IOException {
+            this.linesBefore = input.line() - 1;
+            this.parser = JsonReader.parserOf(input);
+            this.keys = keys;
+        }
+
+        void read() throws IOException {
+            try (parser) {
+                while (next() != null) {
+                    if (parser.hasToken(JsonToken.START_ARRAY)) {
+                        readArray(KeyFile::ofConsul);
+                    } else {
+                        readKeyOrResponse();
+                    }
+                }
+            } catch (JsonProcessingException malformed) {
+                throw JsonReader.failure(malformed, at -> {
+                    long number = linesBefore + at.getLineNr();
+                    return "character " + at.getColumnNr() + (number == line ? "" : " of line " + number);
+                });
             }
         }
-    }
 
-    private void readArray(JsonInput input, Function<JsonFields, KeyEntry> decoder, Consumer<KeyEntry> keys)
-            throws IOException {
-        expect(input, '[');
-        if (input.skip(']')) {
-            return;
-        }
-        do {
-            input.skipSpace();
-            line = input.line();
-            keys.accept(decoder.apply(fields(input.readValue())));
-        } while (input.skip(','));
-        expect(input, ']');
-    }
-
-    private void readEtcdResponse(JsonInput input, Consumer<KeyEntry> keys) throws IOException {
-        expect(input, '{');
-        do {
-            Object name = JsonReader.read(input.readValue());
-            expect(input, ':');
-            if ("kvs".equals(name)) {
-                readArray(input, KeyFile::ofEtcd, keys);
-            } else if (Boolean.TRUE.equals(JsonReader.read(input.readValue())) && "more".equals(name)) {
-                throw new IllegalArgumentException("etcd has more keys than this file; run etcdctl without --limit");
+        /** Moves to the next token outside a key, and notes its line or that of the error. */
+        private JsonToken next() throws IOException {
+            try {
+                return parser.nextToken();
+            } finally {
+                line = linesBefore + parser.currentLocation().getLineNr();
             }
-        } while (input.skip(','));
-        expect(input, '}');
-    }
-
-    private void expect(JsonInput input, char character) throws IOException {
-        if (!input.skip(character)) {
-            line = input.line();
-            throw new IllegalArgumentException("this is not valid JSON: '" + character + "' is missing"
-                    + (input.peek(0) == JsonInput.END ? "; the input is incomplete" : ""));
         }
-    }
 
-    private static JsonFields fields(byte[] json) {
-        return JsonFields.of("it", JsonReader.read(json), "{\"key\":\"a\",\"value\":\"text\"}");
+        private void readKeyOrResponse() throws IOException {
+            if (parser.hasToken(JsonToken.START_OBJECT)
+                    && parser.nextToken() == JsonToken.FIELD_NAME
+                    && ETCD_RESPONSE_FIELDS.contains(parser.currentName())) {
+                readEtcdResponse();
+            } else {
+                keys.accept(ofAny(fields()));
+            }
+        }
+
+        private void readArray(Function<JsonFields, KeyEntry> decoder) throws IOException {
+            while (next() != JsonToken.END_ARRAY) {
+                keys.accept(decoder.apply(fields()));
+            }
+        }
+
+        private void readEtcdResponse() throws IOException {
+            do {
+                String name = parser.currentName();
+                next();
+                if (name.equals("kvs")) {
+                    if (!parser.hasToken(JsonToken.START_ARRAY)) {
+                        throw new IllegalArgumentException("the field 'kvs' must be an array");
+                    }
+                    readArray(KeyFile::ofEtcd);
+                } else if (Boolean.TRUE.equals(JsonReader.value(parser)) && name.equals("more")) {
+                    throw new IllegalArgumentException(
+                            "etcd has more keys than this file; run etcdctl without --limit");
+                }
+            } while (next() != JsonToken.END_OBJECT);
+        }
+
+        private JsonFields fields() throws IOException {
+            return JsonFields.of("it", JsonReader.value(parser), "{\"key\":\"a\",\"value\":\"text\"}");
+        }
     }
 
     /** A tool such as {@code jq} may have taken the objects of Consul or etcd out of their array. */

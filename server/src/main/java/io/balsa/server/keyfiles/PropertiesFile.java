@@ -1,12 +1,10 @@
 package io.balsa.server.keyfiles;
 
-import io.balsa.server.json.KeyJson;
 import io.balsa.server.keyfiles.KeyFile.Syntax;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,8 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .properties} or {@code .env} file of any length. {@link Properties} or {@link EnvSyntax} parses each entry; this class finds their
- * lines. The file passes through two {@link Spool}s: its encoding is known only at its end, and the last of equal keys only after decoding.
+ * Reads a {@code .properties} or {@code .env} file of any length. {@link Properties} or {@link EnvSyntax} parses each
+ * entry; this class finds their lines. The file passes through a {@link Spool}, since its errors and the last of equal
+ * keys are known only at its end.
  */
 final class PropertiesFile {
     private static final Pattern COMMENT_OR_BLANK = Pattern.compile("[ \\t\\f]*+([#!].*)?", Pattern.DOTALL);
@@ -30,16 +29,12 @@ final class PropertiesFile {
             Pattern.compile("^\\s*+[\"']|\\s#|\\S[ \\t]++\\z|(?<!\\\\)\\\\(?!u\\p{XDigit}{4})\\w");
 
     private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("[#!]---\\s*");
-    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final Syntax syntax;
     private final LongConsumer onLine;
     private final Consumer<String> warnings;
     /** Of each warning. A file that is rejected gets only its error. */
     private final Map<String, Long> firstLines = new LinkedHashMap<>();
-
-    private boolean isUtf8 = true;
-    private long nextLine;
 
     /**
      * @param onLine gets the line of each key before the key, and of an error before the exception
@@ -52,16 +47,32 @@ final class PropertiesFile {
     }
 
     /** Passes no key on unless the whole file is valid. Of equal keys, the last one counts. */
-    void read(JsonInput input, Consumer<KeyEntry> keys) throws IOException {
-        try (Spool texts = new Spool();
-                Spool properties = new Spool()) {
+    void read(ImportText input, Consumer<KeyEntry> keys) throws IOException {
+        try (Spool properties = new Spool()) {
             Map<UUID, Long> lastLines = new HashMap<>();
             long count = 0;
-            for (long left = split(input, texts); left > 0; left--) {
-                long line = Long.parseLong(texts.next());
+            long separator = 0;
+            while (input.peek(0) != ImportText.END) {
+                long line = input.line();
                 onLine.accept(line);
+                String first = input.readLine();
+                if (count > 0
+                        && !syntax.isEnv()
+                        && DOCUMENT_SEPARATOR.matcher(first).matches()) {
+                    separator = line;
+                }
+                if (COMMENT_OR_BLANK.matcher(first).matches()) {
+                    continue;
+                }
+                if (separator > 0) {
+                    onLine.accept(separator);
+                    throw new IllegalArgumentException(
+                            "this separates documents for Spring, which an import would merge, whatever their profiles"
+                                    + " are; store the whole file with `balsa kv put NAME.properties - <FILE`,"
+                                    + " or remove the line");
+                }
                 for (Map.Entry<?, ?> property :
-                        parse(line, decoded(texts.next())).entrySet()) {
+                        parse(line, readEntry(line, first, input)).entrySet()) {
                     String key = (String) property.getKey();
                     String value = (String) property.getValue();
                     UnicodeText.encode("the value", value);
@@ -94,86 +105,41 @@ final class PropertiesFile {
         return UUID.nameUUIDFromBytes(UnicodeText.encode("the key", key));
     }
 
-    /** Adds the line and the undecoded text of each entry, and returns their number. Rejects a file of another kind at its first line. */
-    private long split(JsonInput input, Spool texts) throws IOException {
-        nextLine = input.line();
-        long count = 0;
-        while (input.peek(0) != JsonInput.END) {
-            long first = nextLine;
-            onLine.accept(first);
-            String line = readLine(input);
-            if (!syntax.isEnv() && DOCUMENT_SEPARATOR.matcher(line).matches()) {
-                warnOnce(
-                        first,
-                        "separates documents for Spring, but an import merges them, whatever their profiles are, and the last"
-                                + " value of a key wins; to keep them, store the whole file: balsa kv put NAME.properties - <FILE");
-            }
-            if (!COMMENT_OR_BLANK.matcher(line).matches()) {
-                String text = syntax.isEnv() ? readVariable(line, input) : readProperty(line, input);
-                if (text.indexOf('\0') >= 0) {
-                    throw new IllegalArgumentException(
-                            "this is binary data, and no text; a backup is read by `balsa backup restore`");
-                }
-                if (syntax == Syntax.UNKNOWN) {
-                    requireProperty(first, text);
-                }
-                texts.add(Long.toString(first));
-                texts.add(text);
-                count++;
-            }
+    /** All lines of the entry that begins with {@code first}. Rejects a file of another kind. */
+    private String readEntry(long line, String first, ImportText input) throws IOException {
+        String text = syntax.isEnv() ? readVariable(first, input) : readProperty(first, input);
+        if (text.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException(ImportText.NOT_TEXT);
         }
-        return count;
+        if (syntax == Syntax.UNKNOWN) {
+            requireProperty(line, text);
+        }
+        return text;
     }
 
-    private String readProperty(String first, JsonInput input) throws IOException {
+    private static String readProperty(String first, ImportText input) throws IOException {
         StringBuilder text = new StringBuilder(first);
         String line = first;
-        while (isContinued(line) && input.peek(0) != JsonInput.END) {
+        while (isContinued(line) && input.peek(0) != ImportText.END) {
             line = appendLine(text, input);
         }
         return text.toString();
     }
 
-    private String readVariable(String first, JsonInput input) throws IOException {
+    private static String readVariable(String first, ImportText input) throws IOException {
         StringBuilder text = new StringBuilder(first);
         char quote = EnvSyntax.openQuote(first);
         boolean isOpen = quote != EnvSyntax.NO_QUOTE;
-        while (isOpen && input.peek(0) != JsonInput.END) {
+        while (isOpen && input.peek(0) != ImportText.END) {
             isOpen = EnvSyntax.closingQuote(appendLine(text, input), 0, quote) < 0;
         }
         return text.toString();
     }
 
-    private String appendLine(StringBuilder text, JsonInput input) throws IOException {
-        String line = readLine(input);
-        JsonInput.requireFits(text.append('\n').append(line).length());
+    private static String appendLine(StringBuilder text, ImportText input) throws IOException {
+        String line = input.readLine();
+        ImportText.requireFits(text.append('\n').append(line).length());
         return line;
-    }
-
-    /** A line with one character for each byte. */
-    private String readLine(JsonInput input) throws IOException {
-        byte[] bytes = input.readTextLine();
-        if (isUtf8 && KeyJson.textOf(bytes).isEmpty()) {
-            isUtf8 = false;
-            warnOnce(
-                    nextLine,
-                    "is not UTF-8, so the file is read as " + charset() + "; if that is wrong, save it as UTF-8");
-        }
-        nextLine++;
-        String line = new String(bytes, StandardCharsets.ISO_8859_1);
-        return line.startsWith(BYTE_ORDER_MARK) ? line.substring(BYTE_ORDER_MARK.length()) : line;
-    }
-
-    private String decoded(String text) {
-        return new String(text.getBytes(StandardCharsets.ISO_8859_1), charset());
-    }
-
-    /** Properties fall back as PropertyResourceBundle does. A .env file that is not UTF-8 was most likely saved on Windows. */
-    private Charset charset() {
-        if (isUtf8) {
-            return StandardCharsets.UTF_8;
-        }
-        return syntax.isEnv() ? Charset.forName("windows-1252") : StandardCharsets.ISO_8859_1;
     }
 
     private static boolean isContinued(String line) {

@@ -136,6 +136,6 @@ class UserArgumentsTest {
         isRefused("at most 1000 bytes", "a", Optional.of(file("sesame".repeat(200))), NO_FILE, NO_VARIABLES);
         isRefused("--token-file: ", "", NO_FILE, Optional.of(folder), NO_VARIABLES);
         Path noText = Files.write(folder.resolve("binary"), new byte[] {(byte) 0xff});
-        isRefused("is no text in UTF-8", "a", Optional.of(noText), NO_FILE, NO_VARIABLES);
+        isRefused("is not UTF-8; save it as UTF-8", "a", Optional.of(noText), NO_FILE, NO_VARIABLES);
     }
 }

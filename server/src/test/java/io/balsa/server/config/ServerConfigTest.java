@@ -267,8 +267,9 @@ class ServerConfigTest {
     @Tag("case-92")
     void saysThatAFileIsNotText() throws IOException {
         Path file = directory.resolve("node.yaml");
-        Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0});
-        assertThatThrownBy(() -> ServerConfig.read(file)).hasMessage(file + ": not UTF-8 text");
+        Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 'a'});
+        assertThatThrownBy(() -> ServerConfig.read(file))
+                .hasMessage(file + ": the file is not UTF-8; save it as UTF-8");
     }
 
     @ParameterizedTest

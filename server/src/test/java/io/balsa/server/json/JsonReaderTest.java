@@ -63,7 +63,8 @@ class JsonReaderTest {
         for (String text : List.of("[".repeat(33) + "]".repeat(33), "1".repeat(65))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> JsonReader.read(text))
-                    .withMessage("the JSON text has more than 32 levels, or a number of more than 64 characters");
+                    .withMessageStartingWith(
+                            "the JSON text has more than 32 levels, a number of more than 64 characters");
         }
         assertThat(JsonReader.read("[".repeat(32) + "]".repeat(32))).isNotNull();
         assertThatIllegalArgumentException().isThrownBy(() -> JsonReader.read(new byte[] {'"', (byte) 0xff, '"'}));

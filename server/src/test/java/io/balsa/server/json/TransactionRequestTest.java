@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.statemachine.transaction.Action;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TransactionRequestTest {
     private static TransactionRequest words(String words) {
-        return TransactionRequest.of(WordReader.read(words.getBytes(StandardCharsets.UTF_8)));
+        return TransactionRequest.of(WordReader.read(words));
     }
 
     private static TransactionRequest json(String json) {
@@ -96,8 +95,7 @@ class TransactionRequestTest {
     @Test
     void wordsMayBeInQuotesAndOnSeveralLines() {
         String large = "x y".repeat(300_000);
-        assertThat(WordReader.read(("\ufeffthen\n  put \"a \\\"b\\\"\\n\" " + "é\"c\r\n\"\" \"" + large + "\"\n")
-                        .getBytes(StandardCharsets.UTF_8)))
+        assertThat(WordReader.read("then\n  put \"a \\\"b\\\"\\n\" " + "é\"c\r\n\"\" \"" + large + "\"\n"))
                 .containsExactly("then", "put", "a \"b\"\n", "é\"c", "", large);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> words("then\nput a \"b"))
@@ -110,7 +108,7 @@ class TransactionRequestTest {
         String large = "x\\y".repeat(300_000);
         String text =
                 "then put 'a b' '{\"c\":\"\\n\"}' \\\n  put '' it's \\\r\nput {\"d\":1} 'e\nf'\\\n " + large + " \\\n";
-        assertThat(WordReader.read(text.getBytes(StandardCharsets.UTF_8)))
+        assertThat(WordReader.read(text))
                 .containsExactly(
                         "then", "put", "a b", "{\"c\":\"\\n\"}", "put", "", "it's", "put", "{\"d\":1}", "e\nf", large);
         for (String wrong : List.of("'b", "'b'c", "'it'\\''s'", "b\\\nc")) {

@@ -106,9 +106,11 @@ class EnvFileTest {
     }
 
     @Test
-    void aGuessedEncodingIsReported() throws IOException {
-        assertThat(read(Syntax.ENV, "#~A=5 €", Charset.forName("windows-1252"))).containsExactly("A=<5 €>");
-        assertThat(warnings).singleElement().asString().startsWith("line 2 is not UTF-8");
+    void noEncodingIsGuessed() {
+        assertThatThrownBy(() -> read(Syntax.ENV, "Z=1~A=5 €", Charset.forName("windows-1252")))
+                .hasMessageContaining("save it as UTF-8");
+        assertThat(file.line()).isEqualTo(2);
+        assertThat(keys).isEmpty();
     }
 
     @Test

@@ -7,11 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.server.json.JsonReader;
 import io.balsa.server.json.KeyJson;
 import io.balsa.server.keyfiles.KeyFile.Syntax;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files in {@code imports} were written by Consul 1.8.7, and by etcd and etcdctl 3.4.23. */
 class KeyFileTest {
@@ -105,22 +108,74 @@ class KeyFileTest {
     }
 
     @Test
-    void readsPropertiesInBothEncodings() throws IOException {
-        assertThat(read(PROPERTIES))
-                .containsExactly("db.url=jdbc:x?a=b", "list=größe,b", "empty=")
-                .isEqualTo(read(PROPERTIES.getBytes(ISO_8859_1)));
+    void readsProperties() throws IOException {
+        assertThat(read(PROPERTIES)).containsExactly("db.url=jdbc:x?a=b", "list=größe,b", "empty=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=%s\n", "# %s\r\n", "{\"key\":\"a\",\"value\":\"%s\"}\n"})
+    void anotherEncodingIsRejectedAtItsLine(String entry) {
+        for (int before : new int[] {0, 1, 5_000}) {
+            String text = entry.replace("%s", "x").repeat(before) + entry.replace("%s", "größe") + entry;
+            KeyFile file = new KeyFile(new ByteArrayInputStream(text.getBytes(ISO_8859_1)), warning -> {});
+
+            assertThatThrownBy(() -> file.read(Syntax.UNKNOWN, key -> {})).hasMessageContaining("save it as UTF-8");
+            assertThat(file.line()).isEqualTo(before + 1);
+        }
     }
 
     @Test
-    void warnsBeforeItMergesTheDocumentsOfSpring() throws IOException {
-        List<String> heard = new ArrayList<>();
-        byte[] content = "#----\nport=1\n#---\nport=2\n".getBytes(UTF_8);
+    void aPipeMayDeliverOneByteAtATime() throws IOException {
+        for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+            var pipe = new ByteArrayInputStream(("\uFEFF" + LINES).getBytes(charset)) {
+                boolean hasMore() {
+                    return pos < count;
+                }
 
-        new KeyFile(new ByteArrayInputStream(content), heard::add)
-                .read(Syntax.UNKNOWN, key -> heard.add(new String(key.value(), UTF_8)));
+                @Override
+                public synchronized int read(byte[] into, int offset, int length) {
+                    return super.read(into, offset, Math.min(1, length));
+                }
 
-        assertThat(heard).hasSize(2).endsWith("2");
-        assertThat(heard.get(0)).startsWith("line 3 separates documents for Spring");
+                @Override
+                public synchronized int available() {
+                    return 0;
+                }
+            };
+            List<Boolean> hadMoreInput = new ArrayList<>();
+
+            new KeyFile(pipe, warning -> {}).read(Syntax.UNKNOWN, key -> hadMoreInput.add(pipe.hasMore()));
+
+            assertThat(hadMoreInput).hasSize(2).startsWith(true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#---", "!---", "#--- \r"})
+    void theDocumentsOfSpringAreNotMerged(String separator) throws IOException {
+        List<KeyEntry> keys = new ArrayList<>();
+        byte[] content = ("#----\nport=1\n" + separator + "\n\nport=2\n").getBytes(UTF_8);
+        KeyFile file = new KeyFile(new ByteArrayInputStream(content), warning -> {});
+
+        assertThatThrownBy(() -> file.read(Syntax.PROPERTIES, keys::add))
+                .hasMessageContaining("balsa kv put NAME.properties - <FILE");
+        assertThat(file.line()).isEqualTo(3);
+        assertThat(keys).isEmpty();
+        assertThat(read(separator + "\na=1\n#----\nb=2\n" + separator)).containsExactly("a=1", "b=2");
+    }
+
+    @Test
+    void noEntryFillsTheHeap() {
+        String half = "\"" + "x".repeat(JsonReader.MAX_CHARS / 2) + "\",";
+        for (String content : List.of(
+                "a=" + "x".repeat(JsonReader.MAX_CHARS),
+                "{\"key\":\"" + "x".repeat(2 * JsonReader.MAX_CHARS),
+                "{\"" + "x".repeat(2 * JsonReader.MAX_CHARS),
+                "{\"key\":[" + half.repeat(3),
+                "{\"key\":[" + "1,".repeat(JsonReader.MAX_TOKENS),
+                "{\"key\":" + "[".repeat(100))) {
+            assertThatThrownBy(() -> read(content)).hasMessageContaining("has more than");
+        }
     }
 
     @ParameterizedTest
@@ -173,6 +228,11 @@ class KeyFileTest {
             [{"key":"a","value":"text"}]                  | 1 | if the values are plain text
             [~{"key":"a","flags":0,"value":"a b"}]        | 2 | must be base64
             {"header":{},"kvs":[{"key":"/w=="}]}          | 1 | the key is not UTF-8
+            ~{"key":"a","value":""}~{"key":"b"~{"key":"c"} | 3 | at character 1 of line 4
+            [{"key":"a","flags":0}~~{"key":"b"}]          | 3 | was expecting comma
+            {"count":1,~"kvs":{}}                         | 2 | must be an array
+            {"key":"a","value":hunter2}                   | 1 | Unrecognized token: was expecting
+            {}                                            | 1 | the field 'key' is missing
             ~~e/port~8080                                 | 3 | add --properties
             a=1~db:~  url: x                              | 2 | add --properties
             a=1~~b=\\u12                                  | 3 | Malformed

@@ -115,6 +115,20 @@ public final class CapClient implements AutoCloseable {
      */
     public static CapClient connect(
             String addresses, Duration requestTimeout, Optional<TlsOptions> tls, Optional<Credentials> credentials) {
+        return connect(addresses, requestTimeout, tls, credentials, "");
+    }
+
+    /**
+     * Makes a client of one cluster, like {@link #connect(String, Duration, Optional, Optional)}.
+     *
+     * @param clusterId nodes of other clusters get no request. Empty accepts any cluster
+     */
+    public static CapClient connect(
+            String addresses,
+            Duration requestTimeout,
+            Optional<TlsOptions> tls,
+            Optional<Credentials> credentials,
+            String clusterId) {
         List<HostAndPort> all = Arrays.stream(addresses.split(",", -1))
                 .map(address -> HostAndPort.parse(address.strip()))
                 .distinct()
@@ -125,7 +139,7 @@ public final class CapClient implements AutoCloseable {
                 .withConnectTimeoutMillis(Math.max(1, millis / all.size()));
         Tls connections = Tls.open(tls);
         NetworkThreads threads = NetworkThreads.create("cap-client", 1);
-        ClientCluster cluster = ClientCluster.of("", all, limits, connections, threads);
+        ClientCluster cluster = ClientCluster.of(clusterId, all, limits, connections, threads);
         RaftClient.Builder nodes = RaftClient.builder()
                 .addresses(all.stream().map(HostAndPort::toString).toList())
                 .connector(address -> new NettyRaftService(

@@ -16,7 +16,9 @@ final class CommandHelp extends Help {
 
     private static final Set<String> CLIENT_OPTIONS = Set.of(
             "--cluster",
+            "--cluster-id",
             "--timeout",
+            "--cluster-key",
             "--tls-ca",
             "--tls-cert",
             "--tls-key",

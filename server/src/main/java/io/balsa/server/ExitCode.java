@@ -4,6 +4,7 @@ import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.network.client.SeveralClustersException;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.statemachine.session.CompactedException;
@@ -73,6 +74,8 @@ public enum ExitCode {
             return Optional.of(USAGE);
         } else if (e instanceof AccessDeniedException) {
             return Optional.of(DENIED);
+        } else if (e instanceof SeveralClustersException) {
+            return Optional.of(SEVERAL_CLUSTERS);
         } else if (e instanceof NotAppliedException) {
             return Optional.of(NOT_APPLIED);
         } else if (e instanceof OutcomeUnknownException || e instanceof SessionExpiredException) {

@@ -1,8 +1,9 @@
 package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ReadConsistency;
@@ -24,8 +25,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +88,7 @@ class FormerClusterTest {
     }
 
     @Test
-    void everyClientUsesTheLaterClusterAlone() throws Exception {
+    void aRunningClientFollowsTheRecoveryAndANewOneNeedsTheIdOnceBothHaveALeader() throws Exception {
         SessionOptions options = SessionOptions.builder()
                 .ttl(Duration.ofMinutes(10))
                 .requestTimeout(JarProcess.PATIENCE)
@@ -104,33 +103,24 @@ class FormerClusterTest {
             assertThat(old.keyValues().put("cluster", bytes("later"))).isGreaterThan(revision);
 
             nodes.start("n2");
+            for (int i = 0; i < 3; i++) {
+                assertThat(Cli.run("kv", "get", "cluster", "--cluster", addresses(i), "--timeout", "1m").out())
+                        .as("beside an old node without a leader")
+                        .isEqualTo("later\n");
+            }
+
             ThreeNodes.awaitLeader(nodes.start("n3"));
             for (int i = 0; i < 3; i++) {
-                String addresses = addresses(i);
-                String count = "client " + i;
-                assertStatusTellsTheClustersApart(addresses);
-                // A client waits only for a moment to hear of the later cluster, and changes to it when it hears of it.
-                awaitAnswer("later\n", () -> Cli.run("kv", "get", "cluster", "--cluster", addresses)
-                        .out());
-                awaitAnswer(true, () -> Cli.run("lock", "show", "stock", "--cluster", addresses)
-                        .out()
-                        .contains(Long.toString(old.id())));
-                try (StateClient client = StateClient.connect(addresses, options);
-                        Session session = Session.connect(addresses, options)) {
-                    awaitAnswer(Optional.of("later"), () -> client.keyValues()
-                            .get("cluster", ReadConsistency.LOCAL)
-                            .map(KeyValue::text));
-                    client.keyValues().put("count", bytes(count));
-                    awaitAnswer(Optional.of(count), () -> session.keyValues()
-                            .get("count", ReadConsistency.LINEARIZABLE)
-                            .map(KeyValue::text));
-                    assertThat(session.locks().acquire("stock", Duration.ofMinutes(1), Duration.ZERO))
-                            .isEmpty();
-                }
+                assertStatusTellsTheClustersApart(addresses(i));
             }
-            assertThat(Cli.run("member", "list", "--cluster", addresses(1)).out())
-                    .contains("n1")
-                    .doesNotContain("n2");
+            assertCommandsNeedTheId(addresses(1));
+            assertThatThrownBy(() -> Session.connect(addresses(2), options))
+                    .isInstanceOf(NotAppliedException.class)
+                    .hasMessageContainingAll("'shop' at ", "'shop-2' at ");
+            try (StateClient named = StateClient.connect(
+                    addresses(2), SessionOptions.builder().requestTimeout(JarProcess.PATIENCE).clusterId("shop-2").build())) {
+                named.keyValues().put("count", bytes("client 2"));
+            }
             assertThat(old.keyValues()
                             .get("count", ReadConsistency.LINEARIZABLE)
                             .map(KeyValue::text))
@@ -164,8 +154,48 @@ class FormerClusterTest {
         }
     }
 
-    private static <T> void awaitAnswer(T expected, Callable<T> question) {
-        await().atMost(JarProcess.PATIENCE).until(question, expected::equals);
+    /** One command for each kind of client that the command line has. */
+    private void assertCommandsNeedTheId(String addresses) {
+        for (String command : List.of(
+                "kv get cluster",
+                "kv put other value",
+                "lock run job -- true",
+                "member list",
+                "member promote n1",
+                "verify",
+                "backup save " + temporary.resolve("saved.backup"))) {
+            Cli.Result result = run(command, "--cluster", addresses);
+            assertThat(result.exitCode()).as(command + result.err()).isEqualTo(ExitCode.SEVERAL_CLUSTERS.code());
+            assertThat(result.err()).contains("'shop'", "'shop-2'", "--cluster-id");
+        }
+        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "shop").out())
+                .isEqualTo("former\n");
+        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "shop-2").out())
+                .isEqualTo("later\n");
+        assertThat(run("member list", "--cluster", addresses, "--cluster-id", "shop-2").out())
+                .contains("n1")
+                .doesNotContain("n2");
+        run("status", "--cluster", addresses, "--cluster-id", "shop-2").succeeded();
+        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "").exitCode())
+                .isEqualTo(ExitCode.USAGE.code());
+        for (String command : List.of("kv put other value", "lock run job -- true", "verify", "map put m k v")) {
+            List<String> arguments = arguments(command, "--cluster", addresses, "--cluster-id", "stock");
+            Collections.replaceAll(arguments, "1m", "1s");
+            Cli.Result result = Cli.run(arguments.toArray(String[]::new));
+            assertThat(result.exitCode()).as(command + result.err()).isEqualTo(ExitCode.NOT_APPLIED.code());
+        }
+    }
+
+    private static Cli.Result run(String command, String... options) {
+        return Cli.run(arguments(command, options).toArray(String[]::new));
+    }
+
+    private static List<String> arguments(String command, String... options) {
+        List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+        int end = words.contains("--") ? words.indexOf("--") : words.size();
+        words.addAll(end, List.of("--timeout", "1m"));
+        words.addAll(end, List.of(options));
+        return words;
     }
 
     private static void assertStatusTellsTheClustersApart(String addresses) {

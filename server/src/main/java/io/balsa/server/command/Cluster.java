@@ -19,6 +19,7 @@ import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.network.wire.ServerKind;
 import io.balsa.raft.port.Credentials;
 import io.balsa.server.CommandFailure;
+import io.balsa.server.EnvironmentVariables;
 import io.balsa.server.ExitCode;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.Session;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +59,13 @@ public class Cluster {
     private String addresses =
             Optional.ofNullable(System.getenv("BALSA_CLUSTER")).orElse("localhost:7201");
 
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "The nodes' cluster.id; nodes of other clusters get no request. Default: $BALSA_CLUSTER_ID, "
+                    + "or else the only cluster at these addresses that has a leader.")
+    private String clusterId;
+
     @Mixin
     private TlsArguments tls = new TlsArguments();
 
@@ -75,6 +84,18 @@ public class Cluster {
     /** The group that the user has selected; empty for none. */
     public String group() {
         return "";
+    }
+
+    /** The cluster that the user has named; empty for none. */
+    private String clusterId() {
+        if (clusterId == null) {
+            return Objects.requireNonNullElse(EnvironmentVariables.get("BALSA_CLUSTER_ID"), "");
+        }
+        // A script with an unset variable must not lose the check.
+        if (clusterId.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "--cluster-id: must not be empty");
+        }
+        return clusterId;
     }
 
     /** Whether a node that has answered so far runs groups of an application. */
@@ -126,13 +147,16 @@ public class Cluster {
      * @param threads of the connections
      */
     public Function<HostAndPort, NettyRaftService> connector(ServiceConnectionLimits limits, NetworkThreads threads) {
-        return connector(
-                limits, threads, connections -> ClientCluster.of("", resolve().nodes(), limits, connections, threads));
+        return connector(limits, threads, connections -> {
+            ClientCluster cluster = ClientCluster.of(clusterId(), resolve().nodes(), limits, connections, threads);
+            cluster.awaitLeader();
+            return cluster;
+        });
     }
 
-    /** Like {@link #connector}, for questions to each node, whatever its cluster is. */
+    /** Like {@link #connector}, for questions to each node, whatever its cluster is, unless the user has named one. */
     Function<HostAndPort, NettyRaftService> connectorToAny(ServiceConnectionLimits limits, NetworkThreads threads) {
-        return connector(limits, threads, connections -> ClientCluster.named(""));
+        return connector(limits, threads, connections -> ClientCluster.named(clusterId()));
     }
 
     private Function<HostAndPort, NettyRaftService> connector(
@@ -242,7 +266,7 @@ public class Cluster {
         String all = Stream.concat(resolve().nodes().stream(), endpoints().stream())
                 .map(HostAndPort::toString)
                 .collect(Collectors.joining(","));
-        return CapClient.connect(all, timeout(), tls.options(), user.credentials());
+        return CapClient.connect(all, timeout(), tls.options(), user.credentials(), clusterId());
     }
 
     /** Opens a session with the usual time to live. */
@@ -263,6 +287,7 @@ public class Cluster {
     private SessionOptions options(Duration ttl) {
         SessionOptions.Builder options = SessionOptions.builder()
                 .ttl(ttl)
+                .clusterId(clusterId())
                 .requestTimeout(timeout())
                 .clientName("balsa " + SessionOptions.defaults().clientName());
         tls.options().ifPresent(options::tls);
@@ -274,7 +299,7 @@ public class Cluster {
         return endpoints().stream().map(HostAndPort::toString).collect(Collectors.joining(","));
     }
 
-    /** Sends a request to the leader of the cluster, whatever the id of the cluster is. */
+    /** Sends a request to the leader of the cluster. */
     <T> T administer(Function<RaftClient, CompletableFuture<T>> request) {
         return administer(UnaryOperator.identity(), request);
     }

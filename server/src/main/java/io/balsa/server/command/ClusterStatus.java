@@ -46,8 +46,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The status of each node of a cluster, as the node answered. After a recovery, nodes of the former cluster may answer too. Then everything but
- * {@link #answers} is about the later cluster alone.
+ * The status of each node of a cluster, as the node answered. Nodes of another cluster may answer too. Then everything but
+ * {@link #answers} is about the cluster of {@link #clusterId} alone.
  *
  * @param report stands in for the members that run, and can't be reached at the addresses that they advertise; empty if there are none
  */
@@ -96,7 +96,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     static final long PAUSE_MILLIS = 500;
 
-    /** Asks the nodes given by --cluster, and the leader that they name. */
+    /** Asks the nodes given by --cluster, and the leader that they name. Fails if several clusters have one. */
     static ClusterStatus ask(Cluster cluster) {
         return ask(cluster, cluster.timeout());
     }
@@ -117,6 +117,9 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                     cluster.group().isEmpty() || !view.statuses().isEmpty() ? view : view.redirected(nodes), nodes);
         });
         cluster.requireGroup();
+        if (answered.withLeader().size() > 1) {
+            answered.requireOneCluster();
+        }
         return answered;
     }
 
@@ -433,10 +436,10 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                         ? "cluster '" + clusterId().orElseThrow() + "' began later than others that answer too: "
                                 + nodes
                                 + "; if these are nodes of its former cluster, stop them, and do not start them again; if not,"
-                                + " name only nodes of one cluster in --cluster"
+                                + " name the right one with --cluster-id, or only its nodes in --cluster"
                         : "nodes of several clusters answer: cluster '"
                                 + clusterId().orElseThrow() + "', and " + nodes
-                                + "; name only nodes of one cluster in --cluster");
+                                + "; name the right one with --cluster-id, or only its nodes in --cluster");
     }
 
     /** Of two voters with one history, the log of at least one names the other as a voter, or as removed. */
@@ -468,21 +471,35 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         return ids.stream().map(NodeId::toString).collect(Collectors.joining(", "));
     }
 
-    /** The cluster; of several, the one that has replaced the others, or else the first that answered. Empty without an answer. */
+    /** The cluster; of several, one with a leader, and of those the latest, or else the first that answered. Empty without an answer. */
     Optional<String> clusterId() {
         return furthest().map(NodeStatus::clusterId);
     }
 
     // No stream here or in statuses(): most questions call these, and a command runs them in the interpreter.
     private Optional<NodeStatus> furthest() {
+        Set<String> withLeader = withLeader();
         NodeStatus furthest = null;
         for (Answer answer : answers) {
             NodeStatus next = answer.status().orElse(null);
-            if (next != null && (furthest == null || ClientCluster.isLater(next.lastIndex(), furthest.lastIndex()))) {
+            if (next != null
+                    && (withLeader.isEmpty() || withLeader.contains(next.clusterId()))
+                    && (furthest == null || ClientCluster.isLater(next.lastIndex(), furthest.lastIndex()))) {
                 furthest = next;
             }
         }
         return Optional.ofNullable(furthest);
+    }
+
+    /** The clusters of which a node knows a leader. */
+    private Set<String> withLeader() {
+        Set<String> clusters = new LinkedHashSet<>();
+        for (Answer answer : answers) {
+            if (answer.status().isPresent() && answer.status().get().leader().isPresent()) {
+                clusters.add(answer.status().get().clusterId());
+            }
+        }
+        return clusters;
     }
 
     boolean isInThisCluster(NodeStatus status) {

@@ -7,6 +7,7 @@ import io.balsa.raft.network.client.ClientCluster;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.RaftConnection;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.network.client.SeveralClustersException;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.statemachine.session.SessionOptions;
@@ -34,7 +35,7 @@ final class CommandClient implements AutoCloseable {
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(timeout.toMillis());
         Tls tls = Tls.open(options.tls());
         threads = NetworkThreads.create("command", 1);
-        ClientCluster cluster = ClientCluster.of("", addresses, limits, tls, threads);
+        ClientCluster cluster = ClientCluster.of(options.clusterId(), addresses, limits, tls, threads);
         client = RaftClient.builder()
                 .addresses(addresses.stream().map(HostAndPort::toString).toList())
                 .connector(address -> {
@@ -46,7 +47,12 @@ final class CommandClient implements AutoCloseable {
                 .attemptTimeout(half.compareTo(LONGEST_ATTEMPT) < 0 ? half : LONGEST_ATTEMPT)
                 .build();
         state = StateClient.over(client, options);
-        cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
+        try {
+            cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
+        } catch (SeveralClustersException conflict) {
+            close();
+            throw conflict;
+        }
     }
 
     StateClient state() {

@@ -10,6 +10,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.ClientCluster;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.network.client.SeveralClustersException;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.statemachine.client.engine.SessionThreads;
@@ -93,7 +94,12 @@ public final class SessionConnector {
             threads.close();
         };
         if (mayBlock) {
-            cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
+            try {
+                cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
+            } catch (SeveralClustersException conflict) {
+                closeClient.run();
+                throw conflict;
+            }
         }
         ClientSession session = opening.open(client, closeClient, options, new SessionThreads(machine, client, timer));
         cluster.onChange(session::endedWithItsCluster);

@@ -3,17 +3,20 @@ package io.balsa.raft.network.client;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.network.client.ClusterChoice.Contact;
+import io.balsa.raft.network.client.ClusterChoice.Server;
 import io.balsa.raft.network.connection.NetworkThreads;
 import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.wire.Frames;
 import io.balsa.raft.network.wire.Handshake;
 import io.balsa.raft.network.wire.ServerKind;
+import io.balsa.raft.proto.HelloReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,20 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The one cluster that all connections of a client use. Thread-safe.
  *
- * <p>A client may name its cluster, and then refuses all others. Otherwise this class chooses for it. After a recovery, nodes of the former
- * cluster may come back, and the client may know addresses of both clusters. Without a choice it would get the answers of both in turn.
- *
- * <p>The log of a cluster that replaces another one begins beyond all indexes of that one. So of two clusters, the one whose log reaches
- * further is the later one. Before its first request, the client asks all its addresses for their clusters, and chooses the latest. It asks
- * again every minute. A client that meets a later cluster changes to it, and never goes back.
- *
- * <p>Founded clusters all begin with small indexes, so none of them is later than another. Then the client stays with the first in the order
- * of its addresses, until no server of it answers.
+ * <p>A client may name its cluster, and then rejects all others. Otherwise {@link ClusterChoice} chooses for it, since its addresses may lead to
+ * several: old nodes come back after a recovery, or another environment reuses an address. For that, this class asks all servers in a round:
+ * before the first request, every minute, and when a connection meets another cluster.
  *
  * <p>An address that a server has named may mean something else in the client's network, or be reused later, and clusters often share an ID. So
  * each server lists its own data directory and those of its peers. At such an address, the list must overlap with those of the servers that the
@@ -50,19 +47,21 @@ public final class ClientCluster {
     /** The log of a founded cluster never grows as far as this. That of a cluster that replaces another one begins beyond it. */
     private static final long FIRST_OF_SUCCESSORS = 1_000_000_000_000L;
 
-    /** A server without an answer, such as one without power, delays the first request of a client by this time at most. */
-    private static final long LONGEST_DELAY_MILLIS = 300;
+    /** Once most servers have responded or failed, the others delay a round by this time at most. They may be without power. */
+    private static final long STRAGGLER_MILLIS = 300;
+
+    /** The longest round. */
+    private static final long MAX_ROUND_MILLIS = 2_000;
+
+    /** The time between two rounds while the choice is undecided, unless keep-alives are more frequent. */
+    private static final long UNDECIDED_MILLIS = 1_000;
 
     /** The servers are asked again after this many keep-alives of a connection, which is a minute by default. */
     private static final int KEEP_ALIVES_BETWEEN_ROUNDS = 12;
 
-    /** The number of remembered warnings. A server that says another id each time must not fill the memory. */
-    private static final int MAX_TOLD = 64;
-
     private static final int MAX_STORES = 256;
 
-    /** A server as it answered last. */
-    private record Met(HostAndPort address, NodeId node, String clusterId, long lastIndex, boolean isLeader) {}
+    private static final int MAX_MEMBERS = 16;
 
     private final String wantedId;
     private final List<HostAndPort> given;
@@ -81,14 +80,14 @@ public final class ClientCluster {
     private volatile boolean isCoordination;
     /** The server that applied the client's last command; null before the first. */
     private volatile HostAndPort lastLeader;
+    /** Whether a command has been applied since the last round. */
+    private volatile boolean hasApplied;
     // Guarded by this.
-    /** The server of the chosen cluster whose log reaches furthest; null before the choice. */
-    private Met chosen;
+    private final ClusterChoice choice = new ClusterChoice();
+    /** The learned addresses that were accepted last. The given ones may all be outdated while the cluster is healthy. */
+    private final Set<HostAndPort> members = new LinkedHashSet<>();
 
-    private final Map<HostAndPort, Met> servers = new LinkedHashMap<>();
     private final Map<ServerConnection, String> connections = new HashMap<>();
-    /** The pairs of clusters that a warning has named. */
-    private final Set<List<String>> told = new HashSet<>();
 
     private ClientCluster(
             String wantedId,
@@ -152,7 +151,7 @@ public final class ClientCluster {
 
     /** Whether the client has no other address, or none of its addresses has ever led to a server. */
     synchronized boolean hasMetNoServer() {
-        return isChosen() ? chosen == null : given.size() == 1;
+        return isChosen() ? choice.clusterId().isEmpty() && choice.conflict().isEmpty() : given.size() == 1;
     }
 
     /** Whether this object chooses the cluster. */
@@ -177,17 +176,16 @@ public final class ClientCluster {
      * Waits until the servers have said to which cluster they belong, as the first request would, and returns the one that claimed to lead it.
      * To start there saves a redirect and a handshake. Must not be called on a network thread.
      *
-     * @return empty if the client has one address or names its cluster, if the leader did not respond in time, or if the servers are older
+     * @return empty if the client has one address or names its cluster, or if the leader did not respond in time
+     * @throws SeveralClustersException if several clusters have a leader
      */
     public Optional<HostAndPort> awaitLeader() {
         met().join();
         synchronized (this) {
-            for (Met server : servers.values()) {
-                if (server.isLeader() && server.clusterId().equals(chosen.clusterId())) {
-                    return Optional.of(server.address());
-                }
-            }
-            return Optional.empty();
+            choice.conflict().ifPresent(conflict -> {
+                throw new SeveralClustersException(conflict);
+            });
+            return choice.leader();
         }
     }
 
@@ -199,74 +197,141 @@ public final class ClientCluster {
         }
     }
 
-    // The answers are read when the time is over.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void meet() {
-        if (!isMeeting.compareAndSet(false, true)) {
-            return;
-        }
-        lastRoundNanos = System.nanoTime();
-        Map<HostAndPort, CompletableFuture<Optional<Handshake.Welcome>>> answers = new LinkedHashMap<>();
-        addresses.forEach(address -> answers.put(address, Greeting.send(address, limits, tls, threads)));
-        CompletableFuture<Void> all = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
-        long delayMillis = Math.min(LONGEST_DELAY_MILLIS, Math.max(1, limits.requestTimeoutMillis() / 4));
-        all.whenComplete((met, failure) -> {
-            List<Met> inOrder = new ArrayList<>();
-            answers.forEach((address, answer) -> {
-                if (answer.isDone()) {
-                    answer.join().ifPresent(welcome -> inOrder.add(met(address, welcome)));
-                } else {
-                    answer.thenAccept(late -> late.ifPresent(welcome -> objection(address, welcome)));
-                }
-            });
-            judge(inOrder, true);
-            isMeeting.set(false);
-            firstRound.complete(null);
-        });
-        try {
-            threads.nextLoop().schedule(() -> all.complete(null), delayMillis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closed) {
-            all.complete(null);
+        meet(List.of());
+    }
+
+    /** @param known servers that count even if the round misses them, as it may at a name with several hosts */
+    private void meet(List<Server> known) {
+        if (isMeeting.compareAndSet(false, true)) {
+            startRound(known);
         }
     }
 
-    private static Met met(HostAndPort address, Handshake.Welcome welcome) {
-        return new Met(
+    // The responses are read when the round is over.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void startRound(List<Server> known) {
+        lastRoundNanos = System.nanoTime();
+        Map<HostAndPort, CompletableFuture<Optional<Handshake.Welcome>>> responses = new LinkedHashMap<>();
+        toAsk().forEach(address -> responses.put(address, Greeting.send(address, limits, tls, threads)));
+        CompletableFuture<Void> over =
+                CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new));
+        long maxMillis = Math.min(MAX_ROUND_MILLIS, Math.max(1, limits.requestTimeoutMillis() / 4));
+        if (!schedule(maxMillis, () -> over.complete(null))) {
+            over.complete(null);
+        }
+        AtomicInteger done = new AtomicInteger();
+        responses.values().forEach(response -> response.thenRun(() -> {
+            if (done.incrementAndGet() == responses.size() / 2 + 1) {
+                schedule(STRAGGLER_MILLIS, () -> over.complete(null));
+            }
+        }));
+        over.thenRun(() -> {
+            List<Server> inOrder = new ArrayList<>(known);
+            List<HostAndPort> late = new ArrayList<>();
+            responses.forEach((address, response) -> {
+                if (response.isDone()) {
+                    candidate(address, response.join()).ifPresent(inOrder::add);
+                } else {
+                    late.add(address);
+                }
+            });
+            boolean isUndecided = judge(inOrder, late.isEmpty());
+            late.forEach(address -> responses
+                    .get(address)
+                    .thenAccept(welcome -> candidate(address, welcome).ifPresent(this::note)));
+            // No other round may begin meanwhile, since the choice measures time in rounds.
+            long pauseMillis = Math.min(UNDECIDED_MILLIS, limits.keepAliveMillis());
+            if (!isUndecided || !schedule(pauseMillis, () -> startRound(known))) {
+                isMeeting.set(false);
+            }
+            firstRound.complete(null);
+        });
+    }
+
+    /** Returns false if the client has closed. */
+    // Nothing waits for the task, or cancels it.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private boolean schedule(long delayMillis, Runnable task) {
+        try {
+            threads.nextLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
+
+    private synchronized Set<HostAndPort> toAsk() {
+        Set<HostAndPort> all = new LinkedHashSet<>(addresses);
+        all.addAll(members);
+        return all;
+    }
+
+    private Optional<Server> candidate(HostAndPort address, Optional<Handshake.Welcome> response) {
+        return response.filter(welcome -> !isReused(address, welcome)).map(welcome -> server(address, welcome));
+    }
+
+    private static Server server(HostAndPort address, Handshake.Welcome welcome) {
+        HelloReply reply = welcome.reply();
+        return new Server(
                 address,
                 welcome.nodeId(),
                 welcome.clusterId(),
-                welcome.reply().getLastIndex(),
-                welcome.reply().getIsLeader());
+                reply.getLastIndex(),
+                reply.getIsLeader(),
+                reply.getIsLeader() || reply.getHasLeader());
     }
 
     /** Why the client does not use a server that has answered; empty if it does. */
     Optional<String> objection(HostAndPort address, Handshake.Welcome welcome) {
-        String there = "'" + Frames.printable(welcome.clusterId()) + "'";
-        if (isLearned(address) && isStranger(welcome) && !mayBeReplacement(address, welcome)) {
-            return Optional.of("this is cluster " + there + ", not the one that named this address");
+        String there = "this is cluster '" + Frames.printable(welcome.clusterId()) + "'";
+        if (isReused(address, welcome)) {
+            return Optional.of(there + ", not the one that named this address");
         }
         if (!isChosen()) {
-            return wantedId.isEmpty() || wantedId.equals(welcome.clusterId())
-                    ? Optional.empty()
-                    : Optional.of("this is cluster " + there);
+            return wantedId.isEmpty() || wantedId.equals(welcome.clusterId()) ? Optional.empty() : Optional.of(there);
         }
-        Met used = judge(List.of(met(address, welcome)), false);
-        if (used.clusterId().equals(welcome.clusterId())) {
-            return Optional.empty();
+        Server server = server(address, welcome);
+        String objection;
+        boolean isLater;
+        boolean mayChange;
+        synchronized (this) {
+            choice.note(server);
+            if (choice.isOwn(server)) {
+                choice.use();
+                noteMember(address);
+                return Optional.empty();
+            }
+            objection = choice.conflict()
+                    .orElseGet(() -> there + ", and the client uses the cluster '"
+                            + Frames.printable(choice.clusterId().orElseThrow()) + "'");
+            isLater = choice.isLater(server);
+            mayChange = isLater || !isConnected();
         }
-        boolean isFormer = isLater(used.lastIndex(), welcome.reply().getLastIndex());
-        if (!isFormer && !isConnected()) {
-            // Perhaps the cluster of this client is gone, and another was founded at its addresses.
-            meet();
+        if (mayChange) {
+            meet(isLater ? List.of(server) : List.of());
         }
-        return Optional.of("this is cluster " + there + ", and the client uses the " + (isFormer ? "later " : "")
-                + "cluster '" + Frames.printable(used.clusterId()) + "'");
+        return Optional.of(objection);
     }
 
     // ---- learned addresses -----------------------------------------------------------------------------------------
 
     private boolean isLearned(HostAndPort address) {
         return !given.isEmpty() && !given.contains(address);
+    }
+
+    private boolean isReused(HostAndPort address, Handshake.Welcome welcome) {
+        return isLearned(address) && isStranger(welcome) && !mayBeReplacement(address, welcome);
+    }
+
+    private synchronized void noteMember(HostAndPort address) {
+        if (isLearned(address)) {
+            members.remove(address);
+            members.add(address);
+            if (members.size() > MAX_MEMBERS) {
+                members.remove(members.iterator().next());
+            }
+        }
     }
 
     /** Whether a server must pass a handshake without credentials before it gets them. The port of a group takes no such greeting. */
@@ -296,6 +361,7 @@ public final class ClientCluster {
         return greeting.thenApply(response -> {
             Handshake.Welcome welcome = response.filter(there -> !isStranger(there))
                     .orElseThrow(() -> new IllegalStateException("no node of this cluster responds at " + address));
+            noteMember(server);
             if (!canCompareStores(welcome)) {
                 return Optional.empty();
             }
@@ -305,7 +371,7 @@ public final class ClientCluster {
     }
 
     private synchronized boolean isStranger(Handshake.Welcome welcome) {
-        String clusterId = chosen == null ? wantedId : chosen.clusterId();
+        String clusterId = choice.clusterId().orElse(wantedId);
         return (!clusterId.isEmpty() && !clusterId.equals(welcome.clusterId()))
                 || (canCompareStores(welcome)
                         && Collections.disjoint(stores.toList(), welcome.reply().getClusterStoresList()));
@@ -326,6 +392,9 @@ public final class ClientCluster {
         if (!address.equals(lastLeader)) {
             lastLeader = address;
         }
+        if (!hasApplied) {
+            hasApplied = true;
+        }
     }
 
     private boolean canCompareStores(Handshake.Welcome welcome) {
@@ -339,7 +408,7 @@ public final class ClientCluster {
         boolean isLate;
         synchronized (this) {
             connections.put(connection, clusterId);
-            isLate = isChosen() && !chosen.clusterId().equals(clusterId);
+            isLate = isChosen() && !choice.clusterId().equals(Optional.of(clusterId));
         }
         if (isLate) {
             connection.leave("the client has changed to another cluster");
@@ -347,96 +416,49 @@ public final class ClientCluster {
     }
 
     private synchronized boolean isConnected() {
-        return connections.containsValue(chosen.clusterId());
+        return choice.clusterId().filter(connections::containsValue).isPresent();
     }
 
     synchronized void disconnected(ServerConnection connection) {
         connections.remove(connection);
     }
 
+    private synchronized void note(Server server) {
+        choice.note(server);
+    }
+
     /**
-     * Chooses again after some servers have answered.
+     * Chooses again after a round.
      *
-     * @param areAll whether these are all answers of a round. If the chosen cluster is not among them, it may be gone
-     * @return a server of the chosen cluster; null if none has ever answered
+     * @param isComplete whether each server has responded or failed
+     * @return whether another round must follow
      */
-    private Met judge(List<Met> answers, boolean areAll) {
-        Met before;
-        Met after;
-        List<String> news = new ArrayList<>();
+    private boolean judge(List<Server> responses, boolean isComplete) {
+        List<String> warnings;
         List<ServerConnection> left = new ArrayList<>();
+        Optional<String> before;
+        Optional<String> after;
+        boolean isUndecided;
         synchronized (this) {
-            before = chosen;
-            boolean isGone = areAll
-                    && chosen != null
-                    && !isConnected()
-                    && answers.stream().noneMatch(answer -> answer.clusterId().equals(chosen.clusterId()));
-            if (areAll) {
-                servers.clear();
-            }
-            for (Met answer : answers) {
-                servers.put(answer.address(), answer);
-                if (isBetter(answer, isGone)) {
-                    chosen = answer;
-                    isGone = false;
-                }
-            }
-            after = chosen;
-            if (told.size() > MAX_TOLD) {
-                told.clear();
-            }
-            for (Met server : servers.values()) {
-                // If neither is later, the chosen cluster may be gone. The next round shows it.
-                boolean isCertain = areAll || isLater(after.lastIndex(), server.lastIndex());
-                if (isCertain
-                        && !server.clusterId().equals(after.clusterId())
-                        && told.add(List.of(after.clusterId(), server.clusterId()))) {
-                    news.add(describe(server));
-                }
-            }
+            Contact ifOpen = hasApplied ? Contact.APPLIED : Contact.POSSIBLE;
+            before = choice.isInUse() ? choice.clusterId() : Optional.empty();
+            warnings = choice.noteRound(responses, isComplete && !isConnected() ? Contact.NONE : ifOpen);
+            hasApplied = false;
+            after = choice.clusterId();
+            isUndecided = choice.isUndecided();
             connections.forEach((connection, clusterId) -> {
-                if (!clusterId.equals(after.clusterId())) {
+                if (!after.equals(Optional.of(clusterId))) {
                     left.add(connection);
                 }
             });
         }
-        news.forEach(LOG::warn);
-        left.forEach(connection ->
-                connection.leave("the client has changed to cluster '" + Frames.printable(after.clusterId()) + "'"));
-        if (before != null && !before.clusterId().equals(after.clusterId())) {
+        warnings.forEach(LOG::warn);
+        if (before.isPresent() && !before.equals(after)) {
+            String reason = "the client has changed to cluster '" + Frames.printable(after.orElseThrow()) + "'";
+            LOG.warn("{}, since '{}' has no leader", reason, Frames.printable(before.get()));
+            left.forEach(connection -> connection.leave(reason));
             onChange.run();
         }
-        return after;
-    }
-
-    private boolean isBetter(Met answer, boolean isGone) {
-        if (chosen == null) {
-            return true;
-        }
-        return chosen.clusterId().equals(answer.clusterId())
-                ? answer.lastIndex() > chosen.lastIndex()
-                : isLater(answer.lastIndex(), chosen.lastIndex())
-                        || (isGone && !isLater(chosen.lastIndex(), answer.lastIndex()));
-    }
-
-    private String describe(Met other) {
-        String used = "'" + Frames.printable(chosen.clusterId()) + "'";
-        String unused = "'" + Frames.printable(other.clusterId()) + "'";
-        return isLater(chosen.lastIndex(), other.lastIndex())
-                ? "cluster " + used + " at " + nodesOf(chosen) + " began later than cluster " + unused + " at "
-                        + nodesOf(other) + "; this client uses only " + used + "; if " + unused
-                        + " is its former cluster, stop those nodes, and do not start them again; if not, give this client only"
-                        + " the addresses of one cluster, or the id of the right one"
-                : "two clusters answer: " + used + " at " + nodesOf(chosen) + ", and " + unused + " at "
-                        + nodesOf(other)
-                        + "; this client uses only " + used
-                        + "; give it only the addresses of one cluster, or the id of the right one";
-    }
-
-    private String nodesOf(Met one) {
-        return servers.values().stream()
-                .filter(server -> server.clusterId().equals(one.clusterId()))
-                .map(server -> server.address() + " (" + server.node() + ")")
-                .collect(Collectors.joining(", "));
+        return isUndecided;
     }
 }

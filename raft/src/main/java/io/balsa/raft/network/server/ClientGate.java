@@ -110,6 +110,7 @@ final class ClientGate implements HandshakeAcceptor.Gate {
             HelloReply welcome = reply.toBuilder()
                     .setLastIndex(lastIndex.getAsLong())
                     .setIsLeader(way != null && way.isLeader())
+                    .setHasLeader(way != null && way.hasLeader())
                     .addAllClusterStores(way == null ? List.of() : way.clusterStores())
                     .build();
             if (isGreeting) {

@@ -81,6 +81,12 @@ public final class LeaderConnections {
         return started != null && started.leader().get().map(LeaderHint::id).equals(Optional.of(self.nodeId()));
     }
 
+    /** Whether this node knows a leader. */
+    boolean hasLeader() {
+        Member started = member;
+        return started != null && started.leader().get().isPresent();
+    }
+
     /** The data directories of this node and its recent peers, for {@link ClientCluster}; empty if this port knows nothing of peers. */
     List<Long> clusterStores() {
         Member started = member;

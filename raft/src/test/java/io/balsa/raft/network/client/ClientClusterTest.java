@@ -2,6 +2,7 @@ package io.balsa.raft.network.client;
 
 import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -76,7 +77,7 @@ class ClientClusterTest {
         server.tellLastIndex(() -> lastIndex);
         open.add(server);
         HostAndPort there = new HostAndPort("127.0.0.1", server.port());
-        // A client chooses among the clusters that answer within 0.3 s. A first answer may take longer.
+        // A client waits only briefly for a straggler, and a first answer may take longer.
         assertThat(Greeting.send(there, Patience.CLIENT_LIMITS, Tls.NONE, threads)
                         .join())
                 .isPresent();
@@ -113,7 +114,7 @@ class ClientClusterTest {
     }
 
     @Test
-    void usesTheLaterClusterWhateverTheOrderOfTheAddresses() throws Exception {
+    void withoutLeadersUsesTheLaterClusterWhateverTheOrderOfTheAddresses() throws Exception {
         List<HostAndPort> addresses = new ArrayList<>(
                 List.of(serve("shop", "n2", 5_000), serve("shop-2", "n1", RECOVERED), serve("shop", "n3", 5_001)));
         for (int first = 0; first < addresses.size(); first++) {
@@ -127,11 +128,9 @@ class ClientClusterTest {
             assertThat(warnings())
                     .singleElement()
                     .asString()
-                    .startsWith("cluster 'shop-2' at " + addresses.get((4 - first) % 3)
-                            + " (n1) began later than cluster 'shop' at ")
-                    .contains(" (n2)", " (n3)")
-                    .contains("if 'shop' is its former cluster, stop those nodes, and do not start them again")
-                    .endsWith("or the id of the right one");
+                    .startsWith("two clusters respond: 'shop-2' at " + addresses.get((4 - first) % 3)
+                            + " (n1), and 'shop' at ")
+                    .contains(" (n2)", " (n3)", "stop the old nodes for good", "--cluster-id");
             Collections.rotate(addresses, -1);
         }
         assertThat(changes).hasValue(0);
@@ -139,7 +138,7 @@ class ClientClusterTest {
 
     @Test
     void findsTheLeaderOfTheChosenCluster() {
-        HostAndPort ofFormerCluster = serveWithLeader("shop", "n1", 5_000, "n1");
+        HostAndPort ofFormerCluster = serve("shop", "n1", 5_000);
         HostAndPort follower = serveWithLeader("shop-2", "n1", RECOVERED, "n2");
         HostAndPort leader = serveWithLeader("shop-2", "n2", RECOVERED, "n2");
         ClientCluster cluster = ClientCluster.of(
@@ -180,7 +179,48 @@ class ClientClusterTest {
                 && refused.reason().contains("cluster 'shop-2'"));
         await().until(() -> ask(services.get(1)) instanceof ClientResponse.Applied);
         await().untilAsserted(() -> assertThat(changes).hasValue(1));
-        assertThat(warnings()).hasSize(1);
+        assertThat(warnings()).hasSize(2).endsWith("the client has changed to cluster 'shop-2', since 'shop' has no leader");
+    }
+
+    /** Only followers are listed, so no handshake says that its own server leads. */
+    @Test
+    void aNewClientSendsNothingWhileTwoClustersHaveALeader() throws Exception {
+        List<HostAndPort> addresses =
+                List.of(serveWithLeader("staging", "n1", RECOVERED, "n3"), serveWithLeader("shop", "n2", 70, "n3"));
+        ClientCluster cluster = ClientCluster.of("", addresses, Patience.CLIENT_LIMITS, Tls.NONE, threads);
+        assertThatThrownBy(cluster::awaitLeader)
+                .isInstanceOf(SeveralClustersException.class)
+                .hasMessageContainingAll("'staging' at " + addresses.get(0), "'shop' at " + addresses.get(1));
+        List<NettyRaftService> services = connect("", 60_000, addresses);
+        for (NettyRaftService service : services) {
+            assertThat(ask(service))
+                    .isInstanceOfSatisfying(ClientResponse.Unavailable.class, rejected -> assertThat(rejected.reason())
+                            .contains("'staging' at ", "'shop' at "));
+        }
+
+        open.remove(0).close();
+        await().until(() -> ask(services.get(1)) instanceof ClientResponse.Applied);
+    }
+
+    /** The client's only configured address now belongs to staging, and it knows its own cluster at a learned one. */
+    @Test
+    void aRunningClientStaysWhileItsClusterHasALeaderAtALearnedAddress() throws Exception {
+        HostAndPort reused = serve("shop", "n1", 70);
+        HostAndPort learned = serveWithLeader("shop", "n2", 70, "n2");
+        ServiceConnectionLimits limits = Patience.CLIENT_LIMITS;
+        ClientCluster cluster = ClientCluster.of("", List.of(reused), limits, Tls.NONE, threads);
+        cluster.onChange(changes::incrementAndGet);
+        NettyRaftService service = new NettyRaftService(reused, cluster, limits, Tls.NONE, Optional.empty(), threads);
+        open.add(service);
+        assertThat(ask(service)).isInstanceOf(ClientResponse.Applied.class);
+        cluster.identify(learned.toString(), false).join();
+
+        open.remove(0).close();
+        serve(reused, "staging", "n1", RECOVERED, FakeService.echo());
+        await().until(() -> !(ask(service) instanceof ClientResponse.Applied) && !warnings().isEmpty());
+        assertThat(warnings()).singleElement().asString().startsWith("two clusters respond: 'shop' at " + learned);
+        assertThat(ask(service)).isInstanceOf(ClientResponse.Unavailable.class);
+        assertThat(changes).hasValue(0);
     }
 
     /** Both have small indexes, so neither is known to be the later one. */
@@ -188,13 +228,13 @@ class ClientClusterTest {
     void ofTwoFoundedClustersItKeepsToTheFirstUntilThatIsGone() throws Exception {
         HostAndPort first = serve("shop", "n1", 10);
         HostAndPort second = serve("stock", "n1", 90_000);
-        List<NettyRaftService> services = connect("", 60_000, List.of(first, second));
+        List<NettyRaftService> services = connect("", 20, List.of(first, second));
         assertThat(ask(services.get(1))).isInstanceOf(ClientResponse.Unavailable.class);
         assertThat(ask(services.get(0))).isInstanceOf(ClientResponse.Applied.class);
-        assertThat(warnings()).singleElement().asString().endsWith("or the id of the right one");
+        assertThat(warnings()).singleElement().asString().startsWith("two clusters respond: 'shop' at ");
         open.remove(0).close();
         await().until(() -> ask(services.get(1)) instanceof ClientResponse.Applied);
-        assertThat(warnings()).hasSize(1);
+        await().until(() -> changes.get() == 1);
     }
 
     /** As in a test environment that is set up again and again. */
@@ -206,7 +246,7 @@ class ClientClusterTest {
         open.remove(0).close();
         serve(address, "shop-new", "n1", 3, FakeService.echo());
         await().until(() -> ask(service) instanceof ClientResponse.Applied);
-        assertThat(warnings()).isEmpty();
+        await().until(() -> changes.get() == 1);
     }
 
     /** @param writes the nodes that apply the client's commands, in order; the other cluster then takes the address of n2 */
@@ -224,7 +264,7 @@ class ClientClusterTest {
             String wantedId, String writes, boolean isRecovered, boolean follows) throws Exception {
         Map<String, HostAndPort> addresses =
                 Map.of("n2", serve("shop", "n2", 70), "n1", serve("shop", "n1", 70), "n3", serve("shop", "n3", 70));
-        ServiceConnectionLimits limits = Patience.CLIENT_LIMITS;
+        ServiceConnectionLimits limits = new ServiceConnectionLimits(4 << 20, 30_000, 10_000, 10_000, 50, 10);
         ClientCluster cluster = ClientCluster.of(wantedId, List.of(addresses.get("n1")), limits, Tls.NONE, threads);
         Function<String, NettyRaftService> connector = node -> {
             NettyRaftService service =
@@ -239,8 +279,13 @@ class ClientClusterTest {
         open.remove(0).close();
         serve(addresses.get("n2"), "shop-2", "n2", isRecovered ? RECOVERED : 3, FakeService.echo());
 
-        assertThat(ask(connector.apply("n2")))
-                .isInstanceOf(follows ? ClientResponse.Applied.class : ClientResponse.Unavailable.class);
+        if (follows) {
+            await().until(() -> ask(connector.apply("n2")) instanceof ClientResponse.Applied);
+        } else {
+            assertThat(ask(connector.apply("n2")))
+                    .isInstanceOfSatisfying(ClientResponse.Unavailable.class, rejected -> assertThat(rejected.reason())
+                            .containsAnyOf("not the one that named this address", "not 'shop'"));
+        }
     }
 
     /** It has no data yet, and so its log does not reach as far as that of the former cluster. */

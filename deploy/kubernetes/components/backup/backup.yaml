@@ -1,13 +1,3 @@
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: balsa-backups
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    # It must hold one backup more than COPIES.
-    requests: {storage: 10Gi}
----
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -65,7 +55,7 @@ spec:
             - name: backup-key
               secret: {secretName: balsa-backup, defaultMode: 0440, optional: true}
 ---
-# Lets `kubectl exec` read the backups. A node's pod can't mount them, since its own volume may be in another zone.
+# Lets `kubectl exec` read and delete the backups. A node's pod can't mount them, since its own volume may be in another zone.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -97,7 +87,7 @@ spec:
             requests: {cpu: 10m, memory: 64Mi}
             limits: {memory: 512Mi}
           volumeMounts:
-            - {name: backups, mountPath: /backups, readOnly: true}
+            - {name: backups, mountPath: /backups}
       volumes:
         - name: backups
           persistentVolumeClaim: {claimName: balsa-backups}

@@ -3,6 +3,7 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
   - backup.yaml
+  - volume.yaml
 configMapGenerator:
   - name: balsa-backup-script
     files: [save.sh]

@@ -1,5 +1,6 @@
 package io.balsa.statemachine;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
@@ -57,8 +58,12 @@ public final class FormerState {
                 new Configuration(List.of(first), List.of(), others, members.removed(), members.addresses()));
     }
 
-    /** How many objects of each kind a state has. */
-    public record Content(long keys, long counters, long sessions, long locks, long services, long barriers) {}
+    /**
+     * How many objects of each kind a state has.
+     *
+     * @param generation 0 if the cluster has never had a command
+     */
+    public record Content(long generation, long keys, long counters, long sessions, long locks, long services, long barriers) {}
 
     /**
      * Counts the objects in a state.
@@ -68,8 +73,15 @@ public final class FormerState {
      */
     public static Content count(InputStream state) throws IOException {
         Map<SnapshotRecord.RecordCase, Long> counts = new EnumMap<>(SnapshotRecord.RecordCase.class);
-        SnapshotCodec.read(state, record -> counts.merge(record.getRecordCase(), 1L, Long::sum));
+        AtomicLong generation = new AtomicLong();
+        SnapshotCodec.read(state, record -> {
+            counts.merge(record.getRecordCase(), 1L, Long::sum);
+            if (record.hasHead()) {
+                generation.set(record.getHead().getGeneration());
+            }
+        });
         return new Content(
+                generation.get(),
                 counts.getOrDefault(SnapshotRecord.RecordCase.KEY, 0L),
                 counts.getOrDefault(SnapshotRecord.RecordCase.COUNTER, 0L),
                 counts.getOrDefault(SnapshotRecord.RecordCase.SESSION, 0L),

@@ -51,7 +51,7 @@ class FormerStateTest {
         CoordinationStateMachine machine = new CoordinationStateMachine();
         machine.restore(new ByteArrayInputStream(state.toByteArray()));
         assertThat(FormerState.count(new ByteArrayInputStream(state.toByteArray())))
-                .isEqualTo(new FormerState.Content(1, 1, 0, 0, 0, 0));
+                .isEqualTo(new FormerState.Content(machine.generation(), 1, 1, 0, 0, 0, 0));
         return machine;
     }
 
@@ -64,7 +64,9 @@ class FormerStateTest {
     @Test
     void valuesStayAndWhatBelongsToSessionsEnds() throws IOException {
         assertThat(FormerState.count(new ByteArrayInputStream(former.snapshot())))
-                .isEqualTo(new FormerState.Content(1, 1, 1, 1, 1, 1));
+                .usingRecursiveComparison()
+                .ignoringFields("generation")
+                .isEqualTo(new FormerState.Content(0, 1, 1, 1, 1, 1, 1));
         CoordinationStateMachine machine = begin();
         assertThat(machine.cutSnapshot().index()).isEqualTo(INDEX);
         assertThat(machine.nextDeadlineMillis()).isEqualTo(Long.MAX_VALUE);

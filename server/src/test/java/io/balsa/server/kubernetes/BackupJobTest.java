@@ -1,5 +1,6 @@
 package io.balsa.server.kubernetes;
 
+import org.junit.jupiter.api.AutoClose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.support.Cli;
@@ -36,13 +37,46 @@ class BackupJobTest {
 
     private Path latest;
 
+    @AutoClose
+    private CoordinationNode node;
+
     @BeforeEach
     void fillTheVolume() throws IOException {
+        start(OneNode.builder());
         for (String name : EARLIER) {
-            Files.writeString(volume.resolve(name), name);
+            Cli.runAt(node.clientAddress(), "backup", "save", volume.resolve(name).toString(), "--timeout=1m").succeeded();
         }
         Files.createFile(volume.resolve("before-upgrade.backup"));
         latest = Files.createSymbolicLink(volume.resolve("latest"), Path.of(EARLIER.get(0)));
+    }
+
+    /** Starts a new cluster with the same ID, in place of the last one. */
+    private void start(CoordinationNode.Builder builder) {
+        if (node != null) {
+            node.close();
+        }
+        node = builder.start();
+        Cli.runAt(node.clientAddress(), "kv", "put", "city", "Lisbon", "--timeout=1m").succeeded();
+    }
+
+    @Test
+    void keepsTheBackupsFromBeforeALossOfDataAndThoseThatItCannotRead() throws IOException {
+        Files.writeString(volume.resolve(EARLIER.get(1)), "truncated");
+        start(OneNode.builder());
+        Path surplus = volume.resolve("20200103T030000Z.backup");
+        Cli.runAt(node.clientAddress(), "backup", "save", surplus.toString(), "--timeout=1m").succeeded();
+
+        Host.Result result = save("1");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(surplus).doesNotExist();
+        assertThat(volume.toFile().list()).containsAll(EARLIER);
+        assertThat(EARLIER).allSatisfy(name -> assertThat(result.output()).contains("Kept " + name));
+    }
+
+    @Test
+    void failsIfTheSecretHasItsKeyUnderAnotherName() throws IOException {
+        Files.writeString(secret.resolve("backup.key"), "0123456789abcdef".repeat(4));
+        assertFailedWithoutEffect(save("1"), "has no entry 'key'");
     }
 
     @ParameterizedTest
@@ -82,25 +116,27 @@ class BackupJobTest {
     private void assertFailedWithoutEffect(Host.Result result, String error) {
         assertThat(result.exitCode()).isNotZero();
         assertThat(result.output()).contains(error);
-        assertThat(EARLIER).allSatisfy(name -> assertThat(volume.resolve(name)).hasContent(name));
-        assertThat(latest).hasContent(EARLIER.get(0));
+        assertThat(EARLIER).allSatisfy(name -> assertThat(volume.resolve(name)).isNotEmptyFile());
+        assertThat(latest).hasSameBinaryContentAs(volume.resolve(EARLIER.get(0)));
     }
 
     private Host.Result save(String copies) {
-        try (CoordinationNode node = OneNode.builder().start()) {
-            return Host.run(List.of(
-                    "env",
-                    "COPIES=" + copies,
-                    "BALSA_CLUSTER=" + node.clientAddress(),
-                    "JAVA=" + JarProcess.java(),
-                    "CLASSPATH=" + System.getProperty("java.class.path"),
-                    "sh",
-                    "-c",
-                    "balsa() { \"$JAVA\" -XX:TieredStopAtLevel=1 io.balsa.server.Balsa \"$@\"; }; . \"$0\"",
-                    Repository.file("deploy/kubernetes/components/backup/save.sh")
-                            .toString(),
-                    volume.toString(),
-                    secret.resolve("key").toString()));
-        }
+        return save(copies, "");
+    }
+
+    private Host.Result save(String copies, String plaintext) {
+        return Host.run(List.of(
+                "env",
+                "COPIES=" + copies,
+                "PLAINTEXT=" + plaintext,
+                "BALSA_CLUSTER=" + node.clientAddress(),
+                "JAVA=" + JarProcess.java(),
+                "CLASSPATH=" + System.getProperty("java.class.path"),
+                "sh",
+                "-c",
+                "balsa() { \"$JAVA\" -XX:TieredStopAtLevel=1 io.balsa.server.Balsa \"$@\"; }; . \"$0\"",
+                Repository.file("deploy/kubernetes/components/backup/save.sh").toString(),
+                volume.toString(),
+                secret.resolve("key").toString()));
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.server.kubernetes;
 
+import java.nio.file.StandardOpenOption;
 import static io.balsa.server.support.Manifests.configurationOfPod;
 import static io.balsa.server.support.Manifests.mountedConfigMap;
 import static io.balsa.server.support.Manifests.outputOf;
@@ -131,6 +132,27 @@ class KubernetesManifestsTest {
                         .map(environment(objects, pod)::get)
                         .map(keys::get))
                 .containsExactly("tls.crt", "tls.key", "ca.crt");
+    }
+
+    @Test
+    void theBackupsOutliveTheDeletionOfTheKustomization() throws IOException {
+        build(List.of("backup"));
+        String overlay = config.getParent().toString();
+        // An overlay of the last release may patch the volume.
+        Files.writeString(
+                config.resolveSibling("kustomization.yaml"),
+                """
+                patches:
+                  - patch: '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: balsa-backups}, spec: {storageClassName: slow}}'
+                """,
+                StandardOpenOption.APPEND);
+        Path volume = Repository.file("deploy/kubernetes/components/backup/volume.yaml");
+        outputOf(server.kubectl("apply", "--namespace=team", "--filename=" + volume));
+        outputOf(server.kubectl("apply", "--kustomize=" + overlay));
+        assertThat(outputOf(server.kubectl("delete", "--kustomize=" + overlay, "--wait=false"))).contains("balsa-backup");
+
+        assertThat(outputOf(server.kubectl("get", "--namespace=team", "pvc/balsa-backups", "--output=yaml")))
+                .doesNotContain("deletionTimestamp");
     }
 
     @Test

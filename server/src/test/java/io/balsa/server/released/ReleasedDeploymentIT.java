@@ -36,6 +36,9 @@ class ReleasedDeploymentIT {
     /** It maps the keys of the Secret that the component {@code tls} mounts, so it never stands alone. */
     private static final String CERT_MANAGER = "cert-manager";
 
+    /** It is no longer in the output, so that it outlives {@code kubectl delete -k}. */
+    private static final String BACKUP_VOLUME = "PersistentVolumeClaim/balsa-backups";
+
     /** Shows that the build has the user's copy of the configuration, which otherwise may equal Balsa's. */
     private static final String OWN_LINE = "# The user's own line.";
 
@@ -91,7 +94,10 @@ class ReleasedDeploymentIT {
             ExpectedState added = new ExpectedState(new ExpectedState(expected.part("components")).part(name));
             assertThat(built.lines().map(String::strip)).as(name).containsAll(added.strings("lines"));
             if (added.json().containsKey("objects")) {
-                assertThat(objects.keySet()).as(name).containsAll(added.strings("objects"));
+                assertThat(objects.keySet())
+                        .as(name)
+                        .doesNotContain(BACKUP_VOLUME)
+                        .containsAll(added.strings("objects").stream().filter(object -> !object.equals(BACKUP_VOLUME)).toList());
             }
             if (name.equals(CERT_MANAGER)) {
                 assertThat(built.split("(?m)^---$", -1))

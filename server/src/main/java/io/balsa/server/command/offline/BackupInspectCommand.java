@@ -51,6 +51,7 @@ final class BackupInspectCommand implements Callable<Integer> {
         }
         FormerState.Content content = contentOf(backup, file);
         Map<String, Object> json = json(backup);
+        json.put("generation", Long.toUnsignedString(content.generation()));
         json.put("keys", content.keys());
         json.put("counters", content.counters());
         json.put("sessions", content.sessions());
@@ -146,6 +147,7 @@ final class BackupInspectCommand implements Callable<Integer> {
         return table(
                 backup,
                 List.of(
+                        List.of("generation", Long.toUnsignedString(content.generation())),
                         List.of("keys", Long.toString(content.keys())),
                         List.of("counters", Long.toString(content.counters())),
                         List.of("sessions", content.sessions() + " (not restored, nor what belongs to them)"),

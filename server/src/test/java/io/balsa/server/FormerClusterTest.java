@@ -104,7 +104,8 @@ class FormerClusterTest {
 
             nodes.start("n2");
             for (int i = 0; i < 3; i++) {
-                assertThat(Cli.run("kv", "get", "cluster", "--cluster", addresses(i), "--timeout", "1m").out())
+                assertThat(Cli.run("kv", "get", "cluster", "--cluster", addresses(i), "--timeout", "1m")
+                                .out())
                         .as("beside an old node without a leader")
                         .isEqualTo("later\n");
             }
@@ -118,7 +119,11 @@ class FormerClusterTest {
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContainingAll("'shop' at ", "'shop-2' at ");
             try (StateClient named = StateClient.connect(
-                    addresses(2), SessionOptions.builder().requestTimeout(JarProcess.PATIENCE).clusterId("shop-2").build())) {
+                    addresses(2),
+                    SessionOptions.builder()
+                            .requestTimeout(JarProcess.PATIENCE)
+                            .clusterId("shop-2")
+                            .build())) {
                 named.keyValues().put("count", bytes("client 2"));
             }
             assertThat(old.keyValues()
@@ -168,15 +173,19 @@ class FormerClusterTest {
             assertThat(result.exitCode()).as(command + result.err()).isEqualTo(ExitCode.SEVERAL_CLUSTERS.code());
             assertThat(result.err()).contains("'shop'", "'shop-2'", "--cluster-id");
         }
-        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "shop").out())
+        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "shop")
+                        .out())
                 .isEqualTo("former\n");
-        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "shop-2").out())
+        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "shop-2")
+                        .out())
                 .isEqualTo("later\n");
-        assertThat(run("member list", "--cluster", addresses, "--cluster-id", "shop-2").out())
+        assertThat(run("member list", "--cluster", addresses, "--cluster-id", "shop-2")
+                        .out())
                 .contains("n1")
                 .doesNotContain("n2");
         run("status", "--cluster", addresses, "--cluster-id", "shop-2").succeeded();
-        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "").exitCode())
+        assertThat(run("kv get cluster", "--cluster", addresses, "--cluster-id", "")
+                        .exitCode())
                 .isEqualTo(ExitCode.USAGE.code());
         for (String command : List.of("kv put other value", "lock run job -- true", "verify", "map put m k v")) {
             List<String> arguments = arguments(command, "--cluster", addresses, "--cluster-id", "stock");

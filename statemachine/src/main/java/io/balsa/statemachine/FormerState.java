@@ -1,6 +1,5 @@
 package io.balsa.statemachine;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
@@ -22,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The state of a former cluster, as its snapshots have it, with which a new cluster begins.
@@ -63,7 +63,8 @@ public final class FormerState {
      *
      * @param generation 0 if the cluster has never had a command
      */
-    public record Content(long generation, long keys, long counters, long sessions, long locks, long services, long barriers) {}
+    public record Content(
+            long generation, long keys, long counters, long sessions, long locks, long services, long barriers) {}
 
     /**
      * Counts the objects in a state.

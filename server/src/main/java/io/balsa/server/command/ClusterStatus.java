@@ -46,8 +46,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The status of each node of a cluster, as the node answered. Nodes of another cluster may answer too. Then everything but
- * {@link #answers} is about the cluster of {@link #clusterId} alone.
+ * The status of each node of a cluster, as the node answered. Nodes of another cluster may answer too. Then everything
+ * but {@link #answers} is about the cluster of {@link #clusterId} alone.
  *
  * @param report stands in for the members that run, and can't be reached at the addresses that they advertise; empty if there are none
  */
@@ -471,7 +471,10 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         return ids.stream().map(NodeId::toString).collect(Collectors.joining(", "));
     }
 
-    /** The cluster; of several, one with a leader, and of those the latest, or else the first that answered. Empty without an answer. */
+    /**
+     * The cluster; of several, one with a leader, and of those the latest, or else the first that answered. Empty
+     * without an answer.
+     */
     Optional<String> clusterId() {
         return furthest().map(NodeStatus::clusterId);
     }

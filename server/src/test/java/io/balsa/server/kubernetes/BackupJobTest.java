@@ -1,6 +1,5 @@
 package io.balsa.server.kubernetes;
 
-import org.junit.jupiter.api.AutoClose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.support.Cli;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,13 @@ class BackupJobTest {
     void fillTheVolume() throws IOException {
         start(OneNode.builder());
         for (String name : EARLIER) {
-            Cli.runAt(node.clientAddress(), "backup", "save", volume.resolve(name).toString(), "--timeout=1m").succeeded();
+            Cli.runAt(
+                            node.clientAddress(),
+                            "backup",
+                            "save",
+                            volume.resolve(name).toString(),
+                            "--timeout=1m")
+                    .succeeded();
         }
         Files.createFile(volume.resolve("before-upgrade.backup"));
         latest = Files.createSymbolicLink(volume.resolve("latest"), Path.of(EARLIER.get(0)));
@@ -56,7 +62,8 @@ class BackupJobTest {
             node.close();
         }
         node = builder.start();
-        Cli.runAt(node.clientAddress(), "kv", "put", "city", "Lisbon", "--timeout=1m").succeeded();
+        Cli.runAt(node.clientAddress(), "kv", "put", "city", "Lisbon", "--timeout=1m")
+                .succeeded();
     }
 
     @Test
@@ -64,7 +71,8 @@ class BackupJobTest {
         Files.writeString(volume.resolve(EARLIER.get(1)), "truncated");
         start(OneNode.builder());
         Path surplus = volume.resolve("20200103T030000Z.backup");
-        Cli.runAt(node.clientAddress(), "backup", "save", surplus.toString(), "--timeout=1m").succeeded();
+        Cli.runAt(node.clientAddress(), "backup", "save", surplus.toString(), "--timeout=1m")
+                .succeeded();
 
         Host.Result result = save("1");
         assertThat(result.exitCode()).as(result.output()).isZero();

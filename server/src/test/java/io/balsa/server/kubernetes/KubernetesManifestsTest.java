@@ -1,6 +1,5 @@
 package io.balsa.server.kubernetes;
 
-import java.nio.file.StandardOpenOption;
 import static io.balsa.server.support.Manifests.configurationOfPod;
 import static io.balsa.server.support.Manifests.mountedConfigMap;
 import static io.balsa.server.support.Manifests.outputOf;
@@ -17,6 +16,7 @@ import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -149,7 +149,8 @@ class KubernetesManifestsTest {
         Path volume = Repository.file("deploy/kubernetes/components/backup/volume.yaml");
         outputOf(server.kubectl("apply", "--namespace=team", "--filename=" + volume));
         outputOf(server.kubectl("apply", "--kustomize=" + overlay));
-        assertThat(outputOf(server.kubectl("delete", "--kustomize=" + overlay, "--wait=false"))).contains("balsa-backup");
+        assertThat(outputOf(server.kubectl("delete", "--kustomize=" + overlay, "--wait=false")))
+                .contains("balsa-backup");
 
         assertThat(outputOf(server.kubectl("get", "--namespace=team", "pvc/balsa-backups", "--output=yaml")))
                 .doesNotContain("deletionTimestamp");

@@ -97,7 +97,9 @@ class ReleasedDeploymentIT {
                 assertThat(objects.keySet())
                         .as(name)
                         .doesNotContain(BACKUP_VOLUME)
-                        .containsAll(added.strings("objects").stream().filter(object -> !object.equals(BACKUP_VOLUME)).toList());
+                        .containsAll(added.strings("objects").stream()
+                                .filter(object -> !object.equals(BACKUP_VOLUME))
+                                .toList());
             }
             if (name.equals(CERT_MANAGER)) {
                 assertThat(built.split("(?m)^---$", -1))

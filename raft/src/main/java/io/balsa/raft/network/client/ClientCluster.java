@@ -31,9 +31,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * The one cluster that all connections of a client use. Thread-safe.
  *
- * <p>A client may name its cluster, and then rejects all others. Otherwise {@link ClusterChoice} chooses for it, since its addresses may lead to
- * several: old nodes come back after a recovery, or another environment reuses an address. For that, this class asks all servers in a round:
- * before the first request, every minute, and when a connection meets another cluster.
+ * <p>A client may name its cluster, and then rejects all others. Otherwise {@link ClusterChoice} chooses for it, since
+ * its addresses may lead to several: old nodes come back after a recovery, or another environment reuses an address.
+ * For that, this class asks all servers in a round: before the first request, every minute, and when a connection meets
+ * another cluster.
  *
  * <p>An address that a server has named may mean something else in the client's network, or be reused later, and clusters often share an ID. So
  * each server lists its own data directory and those of its peers. At such an address, the list must overlap with those of the servers that the
@@ -47,7 +48,10 @@ public final class ClientCluster {
     /** The log of a founded cluster never grows as far as this. That of a cluster that replaces another one begins beyond it. */
     private static final long FIRST_OF_SUCCESSORS = 1_000_000_000_000L;
 
-    /** Once most servers have responded or failed, the others delay a round by this time at most. They may be without power. */
+    /**
+     * Once most servers have responded or failed, the others delay a round by this time at most. They may be without
+     * power.
+     */
     private static final long STRAGGLER_MILLIS = 300;
 
     /** The longest round. */
@@ -84,7 +88,9 @@ public final class ClientCluster {
     private volatile boolean hasApplied;
     // Guarded by this.
     private final ClusterChoice choice = new ClusterChoice();
-    /** The learned addresses that were accepted last. The given ones may all be outdated while the cluster is healthy. */
+    /**
+     * The learned addresses that were accepted last. The given ones may all be outdated while the cluster is healthy.
+     */
     private final Set<HostAndPort> members = new LinkedHashSet<>();
 
     private final Map<ServerConnection, String> connections = new HashMap<>();
@@ -221,11 +227,13 @@ public final class ClientCluster {
             over.complete(null);
         }
         AtomicInteger done = new AtomicInteger();
-        responses.values().forEach(response -> response.thenRun(() -> {
-            if (done.incrementAndGet() == responses.size() / 2 + 1) {
-                schedule(STRAGGLER_MILLIS, () -> over.complete(null));
-            }
-        }));
+        responses
+                .values()
+                .forEach(response -> response.thenRun(() -> {
+                    if (done.incrementAndGet() == responses.size() / 2 + 1) {
+                        schedule(STRAGGLER_MILLIS, () -> over.complete(null));
+                    }
+                }));
         over.thenRun(() -> {
             List<Server> inOrder = new ArrayList<>(known);
             List<HostAndPort> late = new ArrayList<>();
@@ -237,9 +245,8 @@ public final class ClientCluster {
                 }
             });
             boolean isUndecided = judge(inOrder, late.isEmpty());
-            late.forEach(address -> responses
-                    .get(address)
-                    .thenAccept(welcome -> candidate(address, welcome).ifPresent(this::note)));
+            late.forEach(address -> responses.get(address).thenAccept(welcome -> candidate(address, welcome)
+                    .ifPresent(this::note)));
             // No other round may begin meanwhile, since the choice measures time in rounds.
             long pauseMillis = Math.min(UNDECIDED_MILLIS, limits.keepAliveMillis());
             if (!isUndecided || !schedule(pauseMillis, () -> startRound(known))) {

@@ -14,22 +14,29 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides which cluster a client without a cluster ID uses. {@link ClientCluster} does the I/O, and guards this object with its lock.
+ * Decides which cluster a client without a cluster ID uses. {@link ClientCluster} does the I/O, and guards this object
+ * with its lock.
  *
- * <p>The log of a restored cluster begins beyond all indexes of its source, so the handshake shows which of two clusters began later. It does not
- * show whether that one replaces the other, or is a copy for another environment. Only the leaders tell: a replaced cluster has none.
+ * <p>The log of a restored cluster begins beyond all indexes of its source, so the handshake shows which of two
+ * clusters began later. It does not show whether that one replaces the other, or is a copy for another environment.
+ * Only the leaders tell: a replaced cluster has none.
  *
- * <p>A new client takes the only cluster with a leader, and none if several have one. If none has, it takes the latest, or else the first.
+ * <p>A new client takes the only cluster with a leader, and none if several have one. If none has, it takes the latest,
+ * or else the first.
  *
- * <p>A running client leaves its cluster only while that has no leader: for a later cluster, or for any other but an earlier one if no node of
- * its own responds. An election or a restart must not be taken for the end of a cluster, so this has to hold for {@link #ROUNDS_BEFORE_LEAVING}
- * rounds. One round is enough if its cluster is certainly down, and has never responded beside the other.
+ * <p>A running client leaves its cluster only while that has no leader: for a later cluster, or for any other but an
+ * earlier one if no node of its own responds. An election or a restart must not be taken for the end of a cluster, so
+ * this has to hold for {@link #ROUNDS_BEFORE_LEAVING} rounds. One round is enough if its cluster is certainly down, and
+ * has never responded beside the other.
  */
 final class ClusterChoice {
     static final int ROUNDS_BEFORE_LEAVING = 10;
 
     /** A server that reports another ID each time must not fill the memory. */
     private static final int MAX_REPORTED = 64;
+
+    private static final String REMEDY =
+            "name the right one with --cluster-id or the client's clusterId, or list only its addresses";
 
     /** A server, as its last handshake described it. */
     record Server(
@@ -88,7 +95,7 @@ final class ClusterChoice {
                 ? Optional.empty()
                 : Optional.of("several clusters have a leader: "
                         + withLeader().stream().map(this::describe).collect(Collectors.joining(", and "))
-                        + "; name the right one with --cluster-id or the client's clusterId, or list only its addresses");
+                        + "; " + REMEDY);
     }
 
     /** Notes that the client has connected to the chosen cluster, which makes it a running one. */
@@ -203,8 +210,9 @@ final class ClusterChoice {
 
     private String warningAbout(Server other) {
         return "two clusters respond: " + describe(chosen.clusterId()) + ", and " + describe(other.clusterId())
-                + "; this client uses only the first; if one has replaced the other, stop the old nodes for good; if not,"
-                + " name the right one with --cluster-id or the client's clusterId, or list only its addresses";
+                + "; this client uses only the first; if one has replaced the other, stop the old nodes"
+                + " for good; if not, "
+                + REMEDY;
     }
 
     private String describe(String clusterId) {

@@ -2,7 +2,10 @@ package io.balsa.raft.network.client;
 
 import io.balsa.raft.client.NotAppliedException;
 
-/** A new client without a cluster ID has found several clusters with a leader at its addresses, and has sent nothing to any of them. */
+/**
+ * A new client without a cluster ID has found several clusters with a leader at its addresses, and has sent nothing to
+ * any of them.
+ */
 public final class SeveralClustersException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 

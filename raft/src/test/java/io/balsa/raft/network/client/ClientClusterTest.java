@@ -179,7 +179,9 @@ class ClientClusterTest {
                 && refused.reason().contains("cluster 'shop-2'"));
         await().until(() -> ask(services.get(1)) instanceof ClientResponse.Applied);
         await().untilAsserted(() -> assertThat(changes).hasValue(1));
-        assertThat(warnings()).hasSize(2).endsWith("the client has changed to cluster 'shop-2', since 'shop' has no leader");
+        assertThat(warnings())
+                .hasSize(2)
+                .endsWith("the client has changed to cluster 'shop-2', since 'shop' has no leader");
     }
 
     /** Only followers are listed, so no handshake says that its own server leads. */
@@ -217,7 +219,8 @@ class ClientClusterTest {
 
         open.remove(0).close();
         serve(reused, "staging", "n1", RECOVERED, FakeService.echo());
-        await().until(() -> !(ask(service) instanceof ClientResponse.Applied) && !warnings().isEmpty());
+        await().until(() ->
+                !(ask(service) instanceof ClientResponse.Applied) && !warnings().isEmpty());
         assertThat(warnings()).singleElement().asString().startsWith("two clusters respond: 'shop' at " + learned);
         assertThat(ask(service)).isInstanceOf(ClientResponse.Unavailable.class);
         assertThat(changes).hasValue(0);

@@ -235,23 +235,15 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Released programs use it. -->
+    <!-- ReleasedApiTest reads the class files of all published modules. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-testing</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ReleasedApiTest reads the class files of all published modules. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-contracts</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Released servers need it, and tests compile them from the history. -->
-    <dependency>
-      <groupId>org.jctools</groupId>
-      <artifactId>jctools-core</artifactId>
-      <version>4.0.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>

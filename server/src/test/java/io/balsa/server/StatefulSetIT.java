@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StatefulSetIT {
     private final List<Integer> ports = LocalPorts.free(15);
 
-    /** Whether n0 runs the release without workers. */
+    /** Whether n0 runs the last release. */
     private boolean isMixed;
 
     @TempDir
@@ -57,15 +57,12 @@ class StatefulSetIT {
                             + ports.get(5 + ordinal) + "}\n"
                             + "monitoring: {metrics: {endpoints: ['" + httpAddress + "']}}\nnodes:\n");
             for (int i = 0; i < list.length(); i++) {
-                boolean votes = list.charAt(i) == 'v';
-                if (votes || !isReleased) {
-                    yaml.append("  - {id: n" + i + ", address: 127.0.0.1, port: " + ports.get(i)
-                            + (votes ? "}\n" : ", role: worker}\n"));
-                }
+                yaml.append("  - {id: n" + i + ", address: 127.0.0.1, port: " + ports.get(i)
+                        + (list.charAt(i) == 'v' ? "}\n" : ", role: worker}\n"));
             }
             Path file = Files.writeString(directory.resolve("n" + ordinal + ".yaml"), yaml);
             process = isReleased
-                    ? ReleasedServer.of("3e736401").serve(directory, file)
+                    ? ReleasedServer.last().serve(directory, file)
                     : JarProcess.start(directory, List.of("serve", "--config", file.toString()));
             view = new NodeView(clientAddress(ordinal));
         }
@@ -73,10 +70,6 @@ class StatefulSetIT {
         @Override
         public boolean isReady() throws IOException {
             process.awaitLine(line -> line.startsWith("ready: "));
-            if (isMixed && ordinal > 2 && members().equals("[][]")) {
-                // A released leader would not add it yet.
-                lead(1);
-            }
             HttpURLConnection probe = (HttpURLConnection)
                     URI.create("http://" + httpAddress + "/readyz").toURL().openConnection();
             try {
@@ -133,7 +126,7 @@ class StatefulSetIT {
     }
 
     @Test
-    void aReleasedLeaderPromotesNoWorker() throws Exception {
+    void aLeaderOfTheLastReleasePromotesNoWorker() throws Exception {
         isMixed = true;
         try (StatefulSetModel set = new StatefulSetModel(Policy.PARALLEL, directory, Server::new)) {
             set.bootstrap();

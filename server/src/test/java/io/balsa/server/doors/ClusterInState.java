@@ -37,14 +37,12 @@ final class ClusterInState implements AutoCloseable {
         RESTORED,
         MOVED,
         JUST_JOINED,
-        /** One node has this version, and the others a released one. */
+        /** One node has this version, and the others the last release. */
         DURING_AN_UPGRADE
     }
 
     static final String ADMINISTRATOR = "root";
     static final String PASSWORD = "correct horse battery staple";
-
-    private static final String RELEASED = "eef267a";
 
     private final Path directory;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -109,7 +107,7 @@ final class ClusterInState implements AutoCloseable {
                                 "backup",
                                 "restore",
                                 directory.resolve("shop.backup").toString(),
-                                "--config=" + configure("n1", false, false))
+                                "--config=" + configure("n1", false))
                         .succeeded();
                 start("n1", false);
                 assertThat(succeed("kv", "get", "before")).isEqualTo("the restore\n");
@@ -130,10 +128,10 @@ final class ClusterInState implements AutoCloseable {
                 only = Optional.of("n2");
             }
             case DURING_AN_UPGRADE -> {
-                ReleasedServer released = ReleasedServer.of(RELEASED);
+                ReleasedServer released = ReleasedServer.last();
                 List.of("n1", "n2", "n3").forEach(this::place);
                 for (String id : List.of("n1", "n2")) {
-                    opened.push(released.serve(directory, configure(id, false, true)));
+                    opened.push(released.serve(directory, configure(id, false)));
                 }
                 start("n3", false);
             }
@@ -157,15 +155,14 @@ final class ClusterInState implements AutoCloseable {
     }
 
     private void start(String id, boolean isJoining) {
-        nodes.put(id, ServedNode.start(configure(id, isJoining, false)));
+        nodes.put(id, ServedNode.start(configure(id, isJoining)));
     }
 
     private void stop(String id) {
         nodes.remove(id).close();
     }
 
-    /** @param isReleased whether a released version reads the file, which knows fewer sections */
-    private Path configure(String id, boolean isJoining, boolean isReleased) {
+    private Path configure(String id, boolean isJoining) {
         StringBuilder yaml = new StringBuilder(
                 """
                 cluster: {id: %s, join: %s}
@@ -180,13 +177,11 @@ final class ClusterInState implements AutoCloseable {
                                 clientPorts.get(id)));
         ports.forEach(
                 (member, port) -> yaml.append("- {id: %s, address: 127.0.0.1, port: %d}%n".formatted(member, port)));
-        if (!isReleased) {
-            yaml.append("monitoring: {metrics: {endpoints: [\"127.0.0.1:0\"], tls: %s}}%n"
-                            .formatted(certificates.isPresent()))
-                    .append("cap: {maps: {flags: ap}}\n")
-                    .append(section)
-                    .append('\n');
-        }
+        yaml.append("monitoring: {metrics: {endpoints: [\"127.0.0.1:0\"], tls: %s}}%n"
+                        .formatted(certificates.isPresent()))
+                .append("cap: {maps: {flags: ap}}\n")
+                .append(section)
+                .append('\n');
         return write(clusterId + "-" + id + ".yaml", yaml.toString());
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.server.doors;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapClient;
@@ -59,9 +58,7 @@ final class DoorStory implements AutoCloseable {
         tellOfChanges(door, other, name + "/");
         if (kind == DoorKind.COMMAND_LINE) {
             tellOfMaps();
-            if (state != ClusterInState.State.DURING_AN_UPGRADE) {
-                tellOfHealth();
-            }
+            tellOfHealth();
         }
     }
 
@@ -69,14 +66,6 @@ final class DoorStory implements AutoCloseable {
     private void tellOfChanges(Door door, Door other, String prefix) {
         String key = prefix + "key";
         door.put(key, "first");
-        if (state == ClusterInState.State.DURING_AN_UPGRADE) {
-            // The nodes of the older version would forget the TTL or the condition. So the whole request is refused.
-            assertThatThrownBy(() -> door.put(prefix + "brief", "", Duration.ofMillis(200)));
-            assertThatThrownBy(() -> door.replace(key, "first", "second", prefix + "other"));
-            assertThat(other.get(prefix + "brief")).isEmpty();
-            assertThat(other.get(key)).contains("first");
-            return;
-        }
         Set<String> heard = ConcurrentHashMap.newKeySet();
         try (AutoCloseable watch = other.watch(prefix, heard::add)) {
             await(watch + " begins").atMost(JarProcess.PATIENCE).until(() -> heard.contains(key));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The column of {@link DoorsInAllStatesTest} for a cluster of which one node has this version, and two a released one. */
+/** The column of {@link DoorsInAllStatesTest} for one node of this version and two of the last release. */
 @Tag("case-93")
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("processes")

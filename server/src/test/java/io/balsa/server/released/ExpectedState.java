@@ -2,13 +2,19 @@ package io.balsa.server.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.port.Credentials;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.StateClient;
+import io.balsa.statemachine.session.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -26,7 +32,11 @@ record ExpectedState(Map<String, Object> json) {
 
     /** Name and password of a user; empty if the cluster has no such user. */
     Optional<List<String>> login(String role) {
-        return Optional.ofNullable((List<?>) part("login").get(role))
+        // A release with one user lists only its administrator.
+        return Optional.ofNullable(
+                        json.get("login") instanceof List<?> only
+                                ? only
+                                : (List<?>) part("login").get(role))
                 .map(login -> login.stream().map(String.class::cast).toList());
     }
 
@@ -129,6 +139,33 @@ record ExpectedState(Map<String, Object> json) {
                     .extracting(holder -> holder.id().token())
                     .containsExactly(number(lock.get("token"))));
         }
+    }
+
+    /** Checks the state of one of {@link Release#withThreeServers}. */
+    void assertServer(String address) {
+        try (Session session = connect(address, "administrator");
+                StateClient client = StateClient.connect(address, options("administrator"))) {
+            assertKeys(session, false);
+            part("keys").forEach((key, value) -> await().untilAsserted(() -> assertThat(
+                            session.keyValues().get(key, ReadConsistency.LOCAL).map(KeyValue::text))
+                    .contains((String) value)));
+            part("lockTokens").forEach((name, token) -> assertThat(
+                            session.locks().show(name).holders())
+                    .extracting(holder -> holder.id().token())
+                    .containsExactly(number(token)));
+            Map<String, Object> service = part("service");
+            assertThat(session.services().discover((String) service.get("name")).services())
+                    .map(found -> found.instance())
+                    .extracting(ServiceInstance::id, ServiceInstance::address, ServiceInstance::port)
+                    .containsExactly(tuple(service.get("id"), service.get("address"), service.get("port")));
+            assertOnlyUser(client);
+        }
+    }
+
+    void assertOnlyUser(StateClient client) {
+        assertThat(client.users().list().users())
+                .map(Users.User::name)
+                .containsExactly(login("administrator").orElseThrow().get(0));
     }
 
     void assertLocksAreFree(Session session) {

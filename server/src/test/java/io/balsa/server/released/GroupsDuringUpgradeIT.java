@@ -28,10 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A host of a released version follows and leads busy groups beside hosts of this version. */
+/** A host of the last release follows and leads busy groups beside hosts of this version. */
 @Tag("processes")
 class GroupsDuringUpgradeIT {
     private static final int GROUPS = 16;
@@ -79,18 +77,11 @@ class GroupsDuringUpgradeIT {
     }
 
     @Test
-    void aHostOfTheLatestReleaseFollowsAndLeads() throws IOException {
-        commandsApplyOnceAndInOrderWhicheverVersionLeads(Release.LATEST);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6", "6cdfc01b"})
-    @Tag("full")
     // The other hosts only have to run.
     @SuppressWarnings("try")
-    void commandsApplyOnceAndInOrderWhicheverVersionLeads(String commit) throws IOException {
+    void commandsApplyOnceAndInOrderWhicheverVersionLeads() throws IOException {
         Path source = Files.writeString(directory.resolve("Old.java"), OLD_HOST);
-        try (JarProcess old = ReleasedServer.of(commit).startSource(directory, source, addresses);
+        try (JarProcess old = ReleasedServer.last().startSource(directory, source, addresses);
                 RaftGroups host = open("n1")) {
             List<RaftGroup<Counter>> groups;
             try (RaftGroups second = open("n2")) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Maps exist only in memory, and 8b0d93f3 did not count them as state. Each node is restarted as soon as the cluster is healthy. */
+/** Maps exist only in memory, so each upgraded node gets them from the others. */
 @Tag("processes")
 @Tag("full")
 class MapsDuringUpgradeIT {
@@ -22,10 +22,10 @@ class MapsDuringUpgradeIT {
     private static final int BATCH = 200;
 
     @Test
-    void keysBeyondTheNewLimitSurviveAndOnlyNewWritesAreRejected(@TempDir Path directory) {
-        ReleasedServer released = ReleasedServer.of("8b0d93f3");
+    void allKeysSurviveARollingUpgrade(@TempDir Path directory) {
+        ReleasedServer released = ReleasedServer.last();
         try (JarCluster cluster = JarCluster.of(directory, 3)) {
-            cluster.addConfiguration("state: {max_bytes: 1MiB}\ncap: {maps: {carts: ap}}\n");
+            cluster.addConfiguration("cap: {maps: {carts: ap}}\n");
             cluster.ids().forEach(id -> cluster.downgrade(id, released));
             cluster.startAll();
             cluster.awaitLeader();
@@ -50,7 +50,6 @@ class MapsDuringUpgradeIT {
                         .as("the heading and the keys of %s", id)
                         .isEqualTo(1 + KEYS);
             }
-            assertThat(cluster.cli("map", "put", "carts", "new", "v").err()).contains("is full");
         }
     }
 }

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that follow their lists run beside members of the last release without that setting. */
+/** Members of this version and of the last release follow their lists together. */
 @Tag("full")
 @Tag("processes")
 class MembershipDuringUpgradeIT {
-    private final ReleasedServer released = ReleasedServer.of("ff76745f");
+    private final ReleasedServer released = ReleasedServer.last();
 
     @TempDir
     private Path directory;
@@ -34,22 +34,20 @@ class MembershipDuringUpgradeIT {
 
             cluster.kill("n1");
             cluster.place("n1", directory.resolve("empty"), List.of());
-            cluster.unlist("n3");
-            cluster.list("n4");
             cluster.start("n1");
             await().until(() -> voters(cluster).stream().anyMatch(NodeId::isOnNewDisk));
             assertThat(cluster.node("n1").err()).doesNotContain("starts again");
 
+            cluster.unlist("n3");
+            cluster.list("n4");
+            for (String id : List.of("n1", "n2")) {
+                cluster.cli("health", "--wait", "1m").succeeded();
+                cluster.stop(id).succeeded();
+                cluster.start(id);
+            }
             cluster.start("n4");
-            awaitPending(cluster, "n3", "the leader, n3, must run with cluster.follow_node_list");
-            awaitPending(cluster, "n1", "n2, n3 must run with cluster.follow_node_list");
-            assertThat(voters(cluster)).map(NodeId::name).containsExactly("n1", "n2", "n3");
-
-            cluster.stop("n2").succeeded();
-            cluster.upgrade("n2");
-            cluster.start("n2");
             await().untilAsserted(() -> {
-                cluster.cli("leader", "transfer", "--to", "n1");
+                cluster.cli("leader", "transfer", "--to", "n2");
                 assertThat(voters(cluster)).map(NodeId::name).containsExactly("n1", "n2", "n4");
             });
             assertThat(cluster.cli("kv", "get", "tea").out().strip()).isEqualTo("3");
@@ -63,12 +61,5 @@ class MembershipDuringUpgradeIT {
                     .sorted()
                     .toList();
         }
-    }
-
-    private static void awaitPending(JarCluster cluster, String leader, String text) {
-        await().untilAsserted(() -> {
-            cluster.cli("leader", "transfer", "--to", leader);
-            assertThat(cluster.cli("status").out()).contains(text);
-        });
     }
 }

@@ -3,18 +3,12 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.discovery.NativeDiscovery;
-import io.balsa.discovery.ServiceDiscovery;
-import io.balsa.server.ExitCode;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.NodeView;
 import io.balsa.server.support.ReleasedServer;
-import io.balsa.server.support.Repository;
-import io.balsa.statemachine.session.ServiceInstance;
-import io.balsa.statemachine.session.Session;
-import io.balsa.statemachine.session.SessionOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,18 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clients that know one follower of another version. {@link RollingUpgradeIT} has this client with all addresses of released servers. */
 @Tag("processes")
 class MixedClientsIT {
-    private static final String WITHOUT_FORWARDING = "8b0d93f3";
-    private static final String WITHOUT_ORDER_CHECK = "66cdc909";
-
     /** Pipelines more writes than the window of a session holds, and checks their order. */
-    private static final Path BULK_LOAD = Repository.file(
-                    "server/src/test/resources/released/66cdc909/programs/BulkLoad.java")
-            .toAbsolutePath();
+    private static final Path BULK_LOAD = MixedProgram.source("BulkLoad");
 
     /** Fails unless a follower names the leader, the leader names itself, and both wait for another one on request. */
     private static final String NEXT_LEADER =
             """
-            import io.balsa.raft.adapter.*;
             import io.balsa.raft.core.NodeId;
             import io.balsa.raft.health.NextLeader;
             import io.balsa.raft.network.client.*;
@@ -108,63 +96,37 @@ class MixedClientsIT {
         }
     }
 
-    @Test
+    /** The advertised addresses are unreachable, so each request for the leader passes through the follower. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("full")
-    void anOldFollowerCannotForwardAndANewOneForwardsToAnOldLeader() {
-        ReleasedServer released = ReleasedServer.of(WITHOUT_FORWARDING);
+    void aFollowerForwardsToALeaderOfTheOtherVersion(boolean isLeaderOld) {
+        ReleasedServer released = ReleasedServer.last();
         cluster.advertise("127.0.0.2");
-        cluster.ids().forEach(id -> cluster.downgrade(id, released));
+        if (isLeaderOld) {
+            cluster.ids().forEach(id -> cluster.downgrade(id, released));
+        }
         cluster.startAll();
         String follower = follower();
-        String address = cluster.address(follower);
-        awaitLeaderAt(follower);
-
-        await().atMost(JarProcess.PATIENCE).untilAsserted(() -> {
-            Cli.Result rejected = Cli.runAt(address, "kv", "put", "city", "Oslo", "--timeout=1s");
-            assertThat(rejected.exitCode()).isEqualTo(ExitCode.NOT_APPLIED.code());
-            assertThat(rejected.err()).contains("its version of Balsa can't forward requests: upgrade it");
-        });
-        assertThat(Cli.runAt(address, "health", "--timeout=2m").out()).contains("can't forward requests to the leader");
-
         cluster.stop(follower).succeeded();
-        cluster.upgrade(follower);
+        if (isLeaderOld) {
+            cluster.upgrade(follower);
+        } else {
+            cluster.downgrade(follower, released);
+        }
         cluster.start(follower);
+
+        String address = cluster.address(follower);
         Cli.runAt(address, "lock", "run", "job", "--timeout=2m", "--", "true").succeeded();
         Cli.runAt(address, "kv", "put", "city", "Oslo", "--timeout=2m").succeeded();
         assertThat(Cli.runAt(address, "health", "--wait=2m").succeeded()).contains("3 of 3 voters work");
-    }
-
-    @Test
-    @Tag("full")
-    void aNewClientListsTheServiceNamesOfAnOldServer() {
-        ReleasedServer released = ReleasedServer.of(WITHOUT_FORWARDING);
-        cluster = JarCluster.of(directory, 1);
-        cluster.ids().forEach(id -> cluster.downgrade(id, released));
-        cluster.startAll();
-        SessionOptions options =
-                SessionOptions.builder().requestTimeout(JarProcess.PATIENCE).build();
-        try (Session session = Session.connect(cluster.address(cluster.awaitLeader()), options);
-                ServiceDiscovery discovery = NativeDiscovery.on(session)) {
-            discovery.register(ServiceInstance.of("stock", "1", "host", 80));
-            discovery.register(ServiceInstance.of("orders", "1", "host", 80));
-            await().atMost(JarProcess.PATIENCE)
-                    .untilAsserted(() -> assertThat(discovery.serviceNames()).containsExactly("orders", "stock"));
-            discovery.deregister("orders", "1");
-            await().atMost(JarProcess.PATIENCE)
-                    .untilAsserted(() -> assertThat(discovery.serviceNames()).containsExactly("stock"));
-        }
-    }
-
-    @Test
-    void aNewClientUsesServersOfTheLatestRelease() throws Exception {
-        aNewClientPipelinesWritesToOldServers(Release.LATEST);
     }
 
     /** Other tests would miss a rejection of this request, since clients then retry by their timers. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void serversOfTheOtherVersionNameTheNextLeader(boolean areServersOld) throws Exception {
-        ReleasedServer released = ReleasedServer.of(Release.LATEST);
+        ReleasedServer released = ReleasedServer.last();
         if (areServersOld) {
             cluster.ids().forEach(id -> cluster.downgrade(id, released));
         }
@@ -172,7 +134,9 @@ class MixedClientsIT {
         String follower = follower();
         awaitLeaderAt(follower);
         String[] arguments = {cluster.address(cluster.awaitLeader()), cluster.address(follower), follower};
-        Path source = Files.writeString(directory.resolve("AskForLeader.java"), NEXT_LEADER);
+        String addressType = areServersOld ? HostAndPort.class.getName() : "io.balsa.raft.adapter.HostAndPort";
+        Path source = Files.writeString(
+                directory.resolve("AskForLeader.java"), "import " + addressType + ";\n" + NEXT_LEADER);
 
         if (areServersOld) {
             ReleasedProgram.compile(source, directory).run(arguments);
@@ -182,16 +146,8 @@ class MixedClientsIT {
     }
 
     @Test
-    void aClientOfTheLatestReleaseUsesNewServers() {
-        anOldClientFollowsTheHintOfANewFollower(Release.LATEST);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {WITHOUT_ORDER_CHECK, "ff76745f", "3e736401", "6494c31e", "83ad7930", "d329f2d6", "6cdfc01b"})
-    @Tag("full")
-    void aNewClientPipelinesWritesToOldServers(String commit) throws Exception {
-        ReleasedServer released = ReleasedServer.of(commit);
+    void aNewClientPipelinesWritesToOldServers() throws Exception {
+        ReleasedServer released = ReleasedServer.last();
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
         String follower = follower();
@@ -203,21 +159,9 @@ class MixedClientsIT {
                 .succeeded();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                WITHOUT_FORWARDING,
-                WITHOUT_ORDER_CHECK,
-                "ff76745f",
-                "3e736401",
-                "6494c31e",
-                "83ad7930",
-                "d329f2d6",
-                "6cdfc01b"
-            })
-    @Tag("full")
-    void anOldClientFollowsTheHintOfANewFollower(String commit) {
-        ReleasedServer released = ReleasedServer.of(commit);
+    @Test
+    void anOldClientFollowsTheHintOfANewFollower() {
+        ReleasedServer released = ReleasedServer.last();
         cluster.startAll();
         String address = cluster.address(follower());
 
@@ -225,9 +169,7 @@ class MixedClientsIT {
         assertThat(runReleased(released, address, "kv", "get", "city")).isEqualTo("Oslo\n");
         runReleased(released, address, "lock", "run", "job", "--", "true");
         assertThat(runReleased(released, address, "health", "--wait=2m")).contains("3 of 3 voters work");
-        if (!commit.equals(WITHOUT_FORWARDING)) {
-            released.runSource(directory, BULK_LOAD, address).succeeded();
-        }
+        released.runSource(directory, BULK_LOAD, address).succeeded();
     }
 
     private String runReleased(ReleasedServer released, String address, String... command) {

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * package.
  *
  * <ul>
- *   <li>{@code programs}: written against it. {@code commands.sh} uses its command line.
- *   <li>{@code api.txt}: its public types and their members; see {@link ReleasedApiTest}.
+ *   <li>{@code programs}: written against it. They open its data.
+ *   <li>{@code api.txt} and {@code breaks.txt}, for the last release: see {@link ReleasedApiTest}.
  *   <li>{@code data.txt} or {@code data.tar.xz}: the data directories of nodes and groups; see {@link ReleasedData}.
  *   <li>{@code expected.json}, unless only programs open the data: what is in it; see {@link ExpectedState}.
  *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
@@ -25,9 +25,6 @@ import java.util.stream.Stream;
  * </ul>
  */
 record Release(Path directory) {
-    /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "3a6e5df7";
-
     static List<Release> all() {
         try {
             return list(Path.of(Release.class.getResource("/released").toURI()))
@@ -41,8 +38,20 @@ record Release(Path directory) {
     /** Their data has the coordination nodes {@code n1} to {@code n3}. */
     static List<Release> withCluster() {
         return with("expected.json").stream()
-                .filter(release -> Stream.of(withSingleServer(), withWorker(), withLogKinds(), withKustomization())
+                .filter(release -> Stream.of(
+                                withThreeServers(),
+                                withSingleServer(),
+                                withWorker(),
+                                withLogKinds(),
+                                withKustomization())
                         .noneMatch(others -> others.contains(release)))
+                .toList();
+    }
+
+    /** Their data has these nodes in {@code coordination} instead, and their {@code balsa.yaml} runs them. */
+    static List<Release> withThreeServers() {
+        return with("balsa.yaml").stream()
+                .filter(with("released.backup")::contains)
                 .toList();
     }
 
@@ -71,7 +80,7 @@ record Release(Path directory) {
     }
 
     static List<Release> withBackup() {
-        return with("released.backup");
+        return with("released.backup").stream().filter(withCluster()::contains).toList();
     }
 
     static List<Release> withGroupBackups() {
@@ -82,10 +91,6 @@ record Release(Path directory) {
         return with("shop.jsonl");
     }
 
-    static List<Release> withCommands() {
-        return with("programs/commands.sh");
-    }
-
     private static List<Release> with(String name) {
         return all().stream()
                 .filter(release -> Files.exists(release.file(name)))
@@ -93,9 +98,7 @@ record Release(Path directory) {
     }
 
     List<Path> programs() {
-        return list(file("programs"))
-                .filter(file -> file.toString().endsWith(".java"))
-                .toList();
+        return Files.exists(file("programs")) ? list(file("programs")).toList() : List.of();
     }
 
     Path file(String name) {

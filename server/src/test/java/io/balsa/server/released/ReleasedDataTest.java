@@ -74,6 +74,19 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withThreeServers")
+    void aBackupRestoresTheKeysOfItsTimeAndTheUser(Release release) throws IOException {
+        expected = ExpectedState.of(release);
+        try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("restored", restore(release, "released.backup"));
+                Session session = expected.connect(cluster.addresses(), ADMINISTRATOR);
+                StateClient client = StateClient.connect(cluster.addresses(), expected.options(ADMINISTRATOR))) {
+            assertThat(expected.part("keysInBackup")).isNotEmpty();
+            ExpectedState.assertKeys(session, expected.part("keysInBackup"), false);
+            expected.assertOnlyUser(client);
+        }
+    }
+
+    @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#withExport")
     void anExportIsImportedWithValuesAndTtls(Release release) throws IOException {
         try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("imported", directory.resolve("n1"));

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Texts that released clients and scripts rely on, and that no released program provokes. */
+/** Texts that the last release's clients and scripts rely on, and that no other test provokes. */
 class ReleasedNamesTest {
     @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#withKustomization")

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -133,8 +134,25 @@ class ReleasedOperationsIT {
 
             ReleasedProgram.compile(release.file("programs/StoredWaiters.java"), classes)
                     .run(address);
-            ReleasedProgram.compile(release.file("programs/ConfiguredClients.java"), classes)
-                    .run(address, release.file("balsa.yaml").toString());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withThreeServers")
+    void threeServersOpenTheirSnapshotsAndLogs(Release release) throws IOException {
+        ExpectedState expected = ExpectedState.of(release);
+        ReleasedData.unpack(release, directory);
+        ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(expected.formerPorts());
+        List<Integer> peerPorts = LocalPorts.free(3);
+        List<Integer> clientPorts = LocalPorts.free(3);
+        try (formerPorts;
+                JarProcess n1 = serve(release, "n1", peerPorts, clientPorts.get(0), 0);
+                JarProcess n2 = serve(release, "n2", peerPorts, clientPorts.get(1), 0);
+                JarProcess n3 = serve(release, "n3", peerPorts, clientPorts.get(2), 0)) {
+            List.of(n1, n2, n3).forEach(server -> server.awaitLine(line -> line.startsWith("ready:")));
+            for (int port : clientPorts) {
+                expected.assertServer("127.0.0.1:" + port);
+            }
         }
     }
 
@@ -187,13 +205,14 @@ class ReleasedOperationsIT {
     }
 
     private JarProcess serve(Release release, String id, List<Integer> peerPorts, int clientPort, int httpPort) {
-        Map<String, String> environment = Map.of(
+        Map<String, String> environment = new HashMap<>(Map.of(
                 "NODE", id,
                 "DATA", directory.resolve("coordination").resolve(id).toString(),
                 "CLIENT_PORT", Integer.toString(clientPort),
-                "HTTP_PORT", Integer.toString(httpPort),
-                "PORT_1", peerPorts.get(0).toString(),
-                "PORT_2", peerPorts.get(1).toString());
+                "HTTP_PORT", Integer.toString(httpPort)));
+        for (int i = 0; i < peerPorts.size(); i++) {
+            environment.put("PORT_" + (i + 1), peerPorts.get(i).toString());
+        }
         return JarProcess.start(
                 directory,
                 environment,

@@ -17,30 +17,29 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three processes of a released version are updated one after the other. Meanwhile a client writes, a second one holds a lock, and a
- * third one waits for this lock.
+ * Three processes of the last release are upgraded one at a time. Meanwhile a client of that release pipelines
+ * increments, and clients of this version write keys, hold a lock and wait for it.
  */
 @Tag("case-93")
 @Tag("processes")
 class RollingUpgradeIT {
-    private static final String FIRST_PREVIEW = "eef267a";
-
     /** Longer than any pause of a busy machine, so the holder keeps the lock. */
     private static final Duration TTL = Duration.ofMinutes(2);
 
     private static final int WRITES = 20;
+
+    /** The load exceeds it while a node restarts, so snapshots also travel between the versions. */
+    private static final int SNAPSHOT_ENTRIES = 1_000;
 
     @TempDir
     private Path directory;
@@ -48,19 +47,23 @@ class RollingUpgradeIT {
     private ReleasedServer released;
     private JarCluster cluster;
     private AcknowledgedWrites writes;
+    private MixedProgram increments;
     private Session holderSession;
     private Session waiterSession;
     private LockLease held;
     private CompletableFuture<LockLease> next;
 
-    private void startReleasedNodes(String commit) {
-        released = ReleasedServer.of(commit);
+    @BeforeEach
+    void startReleasedNodes() {
+        released = ReleasedServer.last();
         cluster = JarCluster.of(directory, 3);
+        cluster.setSnapshotEntries(SNAPSHOT_ENTRIES);
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
         cluster.awaitLeader();
         assertThat(cluster.ids()).allSatisfy(id -> assertThat(isUpdated(id)).isFalse());
 
+        increments = MixedProgram.ofLastRelease(directory, "CounterLoad", cluster.addresses(), "visits");
         writes = AcknowledgedWrites.begin(cluster, "w");
         SessionOptions patient = SessionOptions.builder()
                 .ttl(TTL)
@@ -70,10 +73,14 @@ class RollingUpgradeIT {
         waiterSession = Session.connect(cluster.addresses(), patient);
         held = locks(holderSession).acquire("orders", TTL, JarProcess.PATIENCE);
         next = locks(waiterSession).acquireAsync("orders", TTL, Duration.ofMinutes(10));
+        increments.awaitProgress();
     }
 
     @AfterEach
     void endAll() {
+        if (increments != null) {
+            increments.close();
+        }
         if (writes != null) {
             writes.close();
         }
@@ -90,7 +97,6 @@ class RollingUpgradeIT {
     @Test
     @Tag("full")
     void theLeaderIsUpdatedLast() throws Exception {
-        startReleasedNodes(FIRST_PREVIEW);
         String leader = cluster.awaitLeader();
         for (String id : cluster.ids()) {
             if (!id.equals(leader)) {
@@ -104,48 +110,10 @@ class RollingUpgradeIT {
                         || cluster.cli("leader", "transfer").exitCode() == 0);
         update(leader);
         assertNothingIsLost();
-        assertAnOlderNodeStopsOnlyItself(leader);
-    }
-
-    /** The node announces its older format before it reaches the entry that halts it. */
-    private void assertAnOlderNodeStopsOnlyItself(String mistaken) {
-        List<String> others =
-                cluster.ids().stream().filter(id -> !id.equals(mistaken)).toList();
-        cluster.stop(mistaken).succeeded();
-        cluster.downgrade(mistaken, released);
-        cluster.launch(mistaken);
-        assertThat(cluster.awaitEnd(mistaken).err()).contains("this version of Balsa knows only");
-        cluster.cli("kv", "put", "offer", "today", "--ttl", "1h", "--timeout", "2m")
-                .succeeded();
-
-        others.forEach(cluster::kill);
-        others.forEach(cluster::start);
-        cluster.awaitLeader();
-        cluster.cli("kv", "put", "offer", "tomorrow", "--ttl", "1h", "--timeout", "2m")
-                .succeeded();
     }
 
     @Test
-    void theLatestReleaseIsUpgraded() throws Exception {
-        theLeaderIsUpdatedFirstAndGoesBackOnce(Release.LATEST);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                FIRST_PREVIEW,
-                "8b0d93f3",
-                "66cdc909",
-                "ff76745f",
-                "3e736401",
-                "6494c31e",
-                "83ad7930",
-                "d329f2d6",
-                "6cdfc01b"
-            })
-    @Tag("full")
-    void theLeaderIsUpdatedFirstAndGoesBackOnce(String commit) throws Exception {
-        startReleasedNodes(commit);
+    void theLeaderIsUpdatedFirstAndGoesBackOnce() throws Exception {
         String leader = cluster.awaitLeader();
         update(leader);
         restart(leader, false);
@@ -169,6 +137,7 @@ class RollingUpgradeIT {
         }
         cluster.start(id);
         writes.awaitMore(WRITES);
+        increments.awaitProgress();
         long committed = statusOf(cluster.awaitLeader()).orElseThrow().commitIndex();
         await(id + " has caught up").atMost(JarProcess.PATIENCE).until(() -> statusOf(id)
                 .filter(status -> status.lastApplied() >= committed)
@@ -183,7 +152,11 @@ class RollingUpgradeIT {
         // With the last update, the cluster takes the newest format of commands.
         cluster.put("after", "the update");
         writes.stop();
+        increments.stop();
         writes.verify();
+        assertThat(holderSession.counters().get("visits").value()).isEqualTo(increments.acknowledged());
+        // All nodes have the same state, whether it came from their log or from a snapshot of either version.
+        cluster.cli("verify", "--timeout=2m").succeeded();
 
         assertThat(held.release()).isTrue();
         LockLease second = next.get(JarProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members of the last release without verifications are not compared, and the markers do them no harm. */
+/** Members of different versions verify together, but their digests are not compared. */
 @Tag("full")
 @Tag("processes")
 class VerifyDuringUpgradeIT {
@@ -44,7 +44,7 @@ class VerifyDuringUpgradeIT {
             }
             """;
 
-    private final ReleasedServer released = ReleasedServer.of("ff76745f");
+    private final ReleasedServer released = ReleasedServer.last();
 
     @TempDir
     private Path directory;
@@ -55,14 +55,14 @@ class VerifyDuringUpgradeIT {
             cluster.downgrade("n3", released);
             cluster.startAll();
             lead(cluster, "n3");
-            assertThat(cluster.cli("verify").err()).contains("upgrade it");
+            assertThat(cluster.cli("verify").out()).containsPattern("n3 +not compared .*it runs Balsa");
             cluster.put("tea", "3");
             lead(cluster, "n1");
             Cli.Result mixed = cluster.cli("verify");
             assertThat(mixed.out())
                     .as("%s", mixed)
                     .containsPattern("n2 +agrees")
-                    .containsPattern("n3 +not compared .*earlier version");
+                    .containsPattern("n3 +not compared .*it runs Balsa");
             cluster.put("tea", "4");
             cluster.cli("health", "--wait", "1m").succeeded();
 

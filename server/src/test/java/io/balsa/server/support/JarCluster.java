@@ -99,7 +99,7 @@ public final class JarCluster implements AutoCloseable {
         wrappers.put(id, List.copyOf(wrapper));
     }
 
-    /** Lets a node run a released version from its next start on. */
+    /** Lets a node run the last release from its next start on. */
     public void downgrade(String id, ReleasedServer version) {
         programs.put(id, version.program());
     }
@@ -160,7 +160,7 @@ public final class JarCluster implements AutoCloseable {
         otherClusters = Map.copyOf(addresses);
     }
 
-    /** Turns on the automatic membership changes that the version of each node has, from its next start on. */
+    /** Turns on the automatic membership changes of each node, from its next start on. */
     public void automateMembership() {
         isAutomatic = true;
     }
@@ -212,8 +212,7 @@ public final class JarCluster implements AutoCloseable {
     /** Writes a node's configuration file. */
     public Path configure(String id) {
         StringBuilder yaml = new StringBuilder("cluster:\n  id: test\n  join: " + joining.contains(id)
-                + (isAutomatic ? "\n  restore_lost_nodes: true" : "")
-                + (isAutomatic && !programs.containsKey(id) ? "\n  follow_node_list: true" : "")
+                + (isAutomatic ? "\n  restore_lost_nodes: true\n  follow_node_list: true" : "")
                 + "\nlog:\n  storage: " + logStorages.getOrDefault(id, "segment")
                 + (encrypting.contains(id) ? "\nencryption:\n  key: " + "0f".repeat(32) : "")
                 + "\nsnapshot:\n  log_entries: " + snapshotEntries + "\n  kept_entries: " + snapshotEntries / 10

@@ -150,16 +150,6 @@ public final class JarProcess implements AutoCloseable {
         return startProgram(directory, Map.of(), List.of(), program, arguments);
     }
 
-    /** Runs a shell script to its end. Its last arguments are the command that runs the built jar. */
-    public static Host.Result runScript(Path script, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("env", "-u", "BALSA_CLUSTER", "sh", script.toString()));
-        command.addAll(List.of(arguments));
-        command.addAll(List.of(java(), "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(ClassArchive.flags());
-        command.addAll(List.of("-jar", jar().toString()));
-        return Host.run(command);
-    }
-
     /** Starts a single-file Java program with only the built jar on its class path. */
     public static JarProcess startSource(Path directory, Path source) {
         return startProgram(

@@ -25,8 +25,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The server of a released version. Its sources come from the history of the repository, and are compiled once for each build. It
- * runs with the libraries of this build.
+ * The server and library of the last release. Its sources come from the history of the repository, and are
+ * compiled once for each build. It runs with the libraries of this build.
  *
  * @param classes the directory of its classes
  */
@@ -36,16 +36,14 @@ public record ReleasedServer(Path classes) {
 
     private static final String MAIN = "io.balsa.server.Balsa";
 
-    /** The modules whose sources the server needs. Early versions lack some, and later ones have moved two. */
+    /** The modules whose sources the server needs. */
     private static final List<String> MODULES = List.of(
             "raft",
             "statemachine",
-            "backends",
             "lock",
             "discovery",
             "cap",
             "transaction",
-            "simulation",
             "server",
             "integrations/backends",
             "verification/simulation");
@@ -53,27 +51,27 @@ public record ReleasedServer(Path classes) {
     private static final Pattern PROTOC_VERSION = Pattern.compile(".*<protoc.version>(.*)</protoc.version>.*");
 
     /**
-     * Builds the server of a commit. The test is skipped if the repository does not have this commit, as after a download of the
-     * sources or a shallow clone.
+     * Builds the last release. The test is skipped if the repository does not have its commit, as after a download of
+     * the sources or a shallow clone.
      */
-    public static ReleasedServer of(String commit) {
+    public static ReleasedServer last() {
         Path root = Repository.file("").toAbsolutePath().normalize();
-        Host.Result known = Host.run(List.of("git", "-C", root.toString(), "cat-file", "-e", commit + "^{commit}"));
+        Host.Result known = Host.run(List.of("git", "-C", root.toString(), "cat-file", "-e", COMMIT + "^{commit}"));
         assumeTrue(
                 known.isSuccess(),
-                "version " + commit + " is built from the history of the repository, which does not have it: "
+                "version " + COMMIT + " is built from the history of the repository, which does not have it: "
                         + known.output());
-        Path made = Path.of("target", "released", commit).toAbsolutePath();
+        Path made = Path.of("target", "released", COMMIT).toAbsolutePath();
         try {
             Files.createDirectories(made.getParent());
             try (FileChannel channel = FileChannel.open(
-                            made.resolveSibling(commit + ".lock"),
+                            made.resolveSibling(COMMIT + ".lock"),
                             StandardOpenOption.CREATE,
                             StandardOpenOption.WRITE);
                     FileLock oneAtATime = channel.lock()) {
                 if (oneAtATime.isValid() && !Files.exists(made)) {
-                    Path work = Files.createTempDirectory(made.getParent(), commit + "-");
-                    build(root, commit, work);
+                    Path work = Files.createTempDirectory(made.getParent(), COMMIT + "-");
+                    build(root, work);
                     Files.move(work, made);
                 }
             }
@@ -108,27 +106,22 @@ public record ReleasedServer(Path classes) {
         }
     }
 
-    /** Like {@link #runSource}, without waiting. */
+    /** Like {@link #runSource}, without waiting. The program's standard input stays open. */
     public JarProcess startSource(Path directory, Path source, String... arguments) {
-        List<String> program = List.of("-cp", classPath(), source.toString());
-        return JarProcess.startProgram(directory, Map.of(), List.of(), program, List.of(arguments));
+        List<String> all = new ArrayList<>(List.of("-cp", classPath(), source.toString()));
+        all.addAll(List.of(arguments));
+        return JarProcess.startJava(directory, all);
     }
 
     private String classPath() {
         return classes + File.pathSeparator + String.join(File.pathSeparator, libraries());
     }
 
-    private static void build(Path root, String commit, Path work) throws IOException {
+    private static void build(Path root, Path work) throws IOException {
         Path archive = work.resolve("sources.tar");
         List<String> export = new ArrayList<>(
-                List.of("git", "-C", root.toString(), "archive", "--format=tar", "--output=" + archive, commit));
-        for (String module : MODULES) {
-            String sources = module + "/src/main";
-            if (Host.run(List.of("git", "-C", root.toString(), "cat-file", "-e", commit + ":" + sources))
-                    .isSuccess()) {
-                export.add(sources);
-            }
-        }
+                List.of("git", "-C", root.toString(), "archive", "--format=tar", "--output=" + archive, COMMIT));
+        MODULES.forEach(module -> export.add(module + "/src/main"));
         succeed(export);
         succeed(List.of("tar", "-xf", archive.toString(), "-C", work.toString()));
         Files.delete(archive);
@@ -152,16 +145,7 @@ public record ReleasedServer(Path classes) {
         List<String> command =
                 new ArrayList<>(List.of(protoc.toString(), "--proto_path=" + protos, "--java_out=" + generated));
         try (Stream<Path> files = Files.walk(protos)) {
-            for (Path file :
-                    files.filter(path -> path.toString().endsWith(".proto")).toList()) {
-                // This compiler knows no editions. Both forms mean the same.
-                Files.writeString(
-                        file,
-                        Files.readString(file)
-                                .replace("edition = \"2023\";", "syntax = \"proto3\";")
-                                .replace("option features.field_presence = IMPLICIT;", ""));
-                command.add(file.toString());
-            }
+            files.map(Path::toString).filter(file -> file.endsWith(".proto")).forEach(command::add);
         }
         succeed(command);
     }
@@ -188,18 +172,18 @@ public record ReleasedServer(Path classes) {
                 "17");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            // These name all other classes, directly or not. Early versions have no groups.
+            // These name all other classes, directly or not.
             List<File> first = Stream.of(
                             "server/src/main/java/io/balsa/server/Balsa.java",
                             "server/src/main/java/io/balsa/server/LogSetup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroup.java",
-                            "raft/src/main/java/io/balsa/raft/RaftGroups.java")
+                            "raft/src/main/java/io/balsa/raft/RaftGroups.java",
+                            "raft/src/main/java/io/balsa/raft/RaftGroupClient.java")
                     .map(name -> work.resolve(name).toFile())
-                    .filter(File::exists)
                     .toList();
             assertThat(compiler.getTask(null, files, null, options, null, files.getJavaFileObjectsFromFiles(first))
                             .call())
-                    .as("the released version is compiled")
+                    .as("the last release is compiled")
                     .isTrue();
         }
     }

@@ -65,7 +65,7 @@ class StarterArchitectureTest {
     static final ArchRule INTERNAL_PACKAGES_HAVE_NO_CYCLE =
             slices().matching(INTERNAL + ".(*)..").should().beFreeOfCycles();
 
-    /** Released types can't move, so the root package has both what the internal ones use and what uses them. */
+    /** The root package is the API, so it has both what the internal packages use and what uses them. */
     @ArchTest
     static final ArchRule INTERNAL_PACKAGES_KNOW_NO_WIRING = noClasses()
             .that()

@@ -6,9 +6,9 @@
  *
  * <p>Each subject has a package below {@code state}. This package has what spans them all: the dispatch of commands and
  * queries, {@code Expiry}, and snapshots of the whole. The subjects use nothing of it but the constants in
- * {@code StateLimit} and {@code FormatVersions}, which releases keep here.
+ * {@code StateLimit} and {@code FormatVersions}.
  *
- * <p><b>Internal.</b> Released types keep working, but new code should use only {@code CoordinationStateMachine}, to
- * run it in a group.
+ * <p><b>Internal.</b> Use only {@code CoordinationStateMachine}, to run it in a group. The rest may change in any
+ * release.
  */
 package io.balsa.statemachine;

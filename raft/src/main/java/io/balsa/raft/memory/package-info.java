@@ -3,6 +3,6 @@
  * interfaces in {@code io.balsa.raft.port}, except that their data ends with the process. Begin with {@link
  * io.balsa.raft.memory.MemoryLogStorage}.
  *
- * <p><b>Internal.</b> Released types keep working, but new code should not use this package.
+ * <p><b>Internal.</b> This package may change in any release.
  */
 package io.balsa.raft.memory;

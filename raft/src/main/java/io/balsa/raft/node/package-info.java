@@ -31,7 +31,7 @@
  *
  * <p>Subjects with a narrow edge have subpackages, which use nothing of this one: {@code durability},
  * {@code membership}, {@code transfer}, {@code gate} and {@code handoff}. The others share the requests in flight with
- * the driver and the applier, or use internals of a released type such as {@code CompactionPolicy}. Each list begins
+ * the driver and the applier, or use internals of a public type such as {@code CompactionPolicy}. Each list begins
  * with the class to read first.
  *
  * <dl>

@@ -44,6 +44,6 @@
  * <p>State machines move when half of their turns take more than 600 µs. The limits differ because the tasks of one node lose little while
  * a log syncs on their thread, and the tasks of many nodes lose much.
  *
- * <p><b>Internal.</b> Released types keep working, but new code should not use this package.
+ * <p><b>Internal.</b> This package may change in any release.
  */
 package io.balsa.raft.threads;

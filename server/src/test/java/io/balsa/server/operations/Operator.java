@@ -20,8 +20,7 @@ final class Operator {
                     "troubleshooting.md",
                     "backup.md",
                     "security.md",
-                    "upgrading.md",
-                    "internals/previews.md")
+                    "upgrading.md")
             .flatMap(name -> new Guide(name).sections().entrySet().stream())
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 

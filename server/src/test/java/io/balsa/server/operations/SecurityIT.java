@@ -21,8 +21,7 @@ class SecurityIT extends GuidedCluster {
         "security.md: Rotate certificates",
         "security.md: Passwords, tokens and client certificates",
         "security.md: Node identity and lost admin passwords",
-        "security.md: Encryption at rest",
-        "internals/previews.md: Password files with a byte-order mark"
+        "security.md: Encryption at rest"
     })
     void aClusterIsSecured() throws Exception {
         Host.requireCommand("openssl");
@@ -62,9 +61,6 @@ class SecurityIT extends GuidedCluster {
         first.edit(text -> text + encryption);
         operator.typeNext(first);
         assertThat(first.journal()).contains("encrypted");
-
-        first.type("cat >alice.txt", PASSWORD_OF_ALICE);
-        operator.typeNext(first);
     }
 
     /** The operator copies the files of a node to its machine. */

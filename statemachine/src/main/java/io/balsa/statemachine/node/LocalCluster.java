@@ -90,18 +90,6 @@ public final class LocalCluster extends LocalNodes<CoordinationNode> {
         return options.apply(builder).start();
     }
 
-    /** Here for programs that were compiled when this class had no superclass. */
-    @Override
-    public CoordinationNode start(String id) {
-        return super.start(id);
-    }
-
-    /** Here for programs that were compiled when this class had no superclass. */
-    @Override
-    public CoordinationNode node(String id) {
-        return super.node(id);
-    }
-
     /** Each node tells of each entry. The first one counts. */
     private void tell(long index, List<String> events) {
         synchronized (clientPorts) {

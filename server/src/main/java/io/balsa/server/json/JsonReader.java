@@ -64,6 +64,9 @@ public final class JsonReader {
     /** Jackson quotes a word that lacks its quotes, which may be a password. */
     private static final Pattern WORD = Pattern.compile("(?<=Unrecognized token) '[^']*'");
 
+    private static final Pattern LINE_END_IN_STRING =
+            Pattern.compile("Illegal unquoted character \\(\\(CTRL-CHAR, code 1[03]\\)");
+
     private final JsonParser parser;
     /** Where the value begins, from which its limits count. */
     private final long firstToken;
@@ -124,6 +127,8 @@ public final class JsonReader {
         // The parser checks the names of fields itself, and UnicodeText checks the values.
         if (problem.contains("surrogate pair in field name") || problem.contains("surrogate in field name")) {
             problem = "the name of a field has half of a surrogate pair";
+        } else if (LINE_END_IN_STRING.matcher(problem).lookingAt()) {
+            problem = "the line ends inside a string";
         }
         JsonLocation at = malformed.getLocation();
         return new IllegalArgumentException("this is not valid JSON: "

@@ -230,6 +230,7 @@ class KeyFileTest {
             {"header":{},"kvs":[{"key":"/w=="}]}          | 1 | the key is not UTF-8
             ~{"key":"a","value":""}~{"key":"b"~{"key":"c"} | 3 | at character 1 of line 4
             [{"key":"a","flags":0}~~{"key":"b"}]          | 3 | was expecting comma
+            {"key":"a","val~{"key":"b"}                   | 1 | the line ends inside a string, at character 16
             {"count":1,~"kvs":{}}                         | 2 | must be an array
             {"key":"a","value":hunter2}                   | 1 | Unrecognized token: was expecting
             {}                                            | 1 | the field 'key' is missing

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.bootstrap.encrypt.KeyProperties;
 import org.springframework.cloud.bootstrap.encrypt.RsaProperties;
@@ -57,7 +56,9 @@ final class Ciphers {
         layouts.forEach((source, layout) -> layout.firstFailureIn(source).ifPresent(name -> {
             throw new StartFailure(
                     "The property '" + name + "' in " + source + " can't be decrypted.",
-                    "Set encrypt.key or encrypt.key-store.* to the key that encrypted it, or encrypt the value again.");
+                    (HAS_SPRING_CLOUD ? "" : "Add the dependency spring-cloud-context. ")
+                            + "Set encrypt.key or encrypt.key-store.* to the key that encrypted it,"
+                            + " or encrypt the value again.");
         }));
         OverDecrypted.addTo(environment.getPropertySources());
     }
@@ -109,15 +110,10 @@ final class Ciphers {
 
         private Decrypted decrypt(String name, String text) {
             try {
-                Optional<UnaryOperator<String>> key =
-                        HAS_SPRING_CLOUD ? SpringCloud.decryptor(environment) : Optional.empty();
-                if (key.isEmpty()) {
-                    LOG.warn(
-                            "property '{}' stays encrypted: decrypting it needs spring-cloud-context and encrypt.key",
-                            name);
-                    return new Decrypted(text, text);
+                if (!HAS_SPRING_CLOUD) {
+                    throw new IllegalStateException("the application lacks spring-cloud-context");
                 }
-                return new Decrypted(text, key.get().apply(text.substring(PREFIX.length())));
+                return new Decrypted(text, SpringCloud.decrypt(environment, text.substring(PREFIX.length())));
             } catch (RuntimeException e) {
                 LOG.warn("property '{}' can't be decrypted: {}", name, e.toString());
                 boolean isStrict = Binder.get(environment)
@@ -137,13 +133,14 @@ final class Ciphers {
 
     /** Loaded only if the application has Spring Cloud. */
     private static final class SpringCloud {
-        static Optional<UnaryOperator<String>> decryptor(ConfigurableEnvironment environment) {
+        static String decrypt(ConfigurableEnvironment environment, String cipher) {
             Binder binder = Binder.get(environment);
             KeyProperties keys = binder.bindOrCreate(KeyProperties.PREFIX, KeyProperties.class);
             RsaProperties rsa = binder.bindOrCreate(RsaProperties.PREFIX, RsaProperties.class);
-            return TextEncryptorUtils.keysConfigured(keys)
-                    ? Optional.of(TextEncryptorUtils.createTextEncryptor(keys, rsa)::decrypt)
-                    : Optional.empty();
+            if (!TextEncryptorUtils.keysConfigured(keys)) {
+                throw new IllegalStateException("neither encrypt.key nor encrypt.key-store.* is set");
+            }
+            return TextEncryptorUtils.createTextEncryptor(keys, rsa).decrypt(cipher);
         }
     }
 }

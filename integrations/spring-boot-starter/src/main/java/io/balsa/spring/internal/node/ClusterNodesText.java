@@ -1,12 +1,16 @@
 package io.balsa.spring.internal.node;
 
+import io.balsa.spring.BalsaProperties.Mode;
 import io.balsa.spring.internal.startup.StartFailure;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
@@ -14,8 +18,10 @@ import org.springframework.util.StringUtils;
 
 /**
  * Accepts all nodes in one text, as an environment variable has them: {@code n1=host:port,n2=host:port}, or only the addresses for a
- * client. The text replaces the nodes of sources with lower precedence, such as the application's own file. Without this class, Spring Boot
- * would prefer those. Other properties do not change.
+ * client.
+ *
+ * <p>A text, a list and a client's named entries replace the nodes of sources with lower precedence. Spring Boot would
+ * merge them like any map, and so mix the servers of two environments. Other properties do not change.
  */
 public final class ClusterNodesText extends AbstractBindHandler {
     private static final ConfigurationPropertyName NODES = ConfigurationPropertyName.of("balsa.nodes");
@@ -26,7 +32,42 @@ public final class ClusterNodesText extends AbstractBindHandler {
 
     @Override
     public Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-        return isText(name, context) ? nodes(context) : super.onSuccess(name, target, context, result);
+        if (isText(name, context)) {
+            return nodes(context);
+        }
+        if (name.equals(NODES) && result instanceof Map<?, ?> merged) {
+            Map<?, ?> nodes = new LinkedHashMap<>(merged);
+            nodes.keySet().retainAll(namesInEffect(context));
+            return nodes;
+        }
+        return super.onSuccess(name, target, context, result);
+    }
+
+    private static Set<String> namesInEffect(BindContext context) {
+        boolean isClient = context.getBinder().bind("balsa.mode", Mode.class).orElse(Mode.EMBEDDED) == Mode.CLIENT;
+        Set<String> names = new HashSet<>();
+        for (ConfigurationPropertySource source : context.getSources()) {
+            if (source.getConfigurationProperty(NODES) != null) {
+                break;
+            }
+            Set<String> own = new Binder(source)
+                    .bind(NODES, Bindable.mapOf(String.class, String.class))
+                    .orElse(Map.of())
+                    .keySet();
+            // Spring Boot takes any number for an index, but nodes may be named 1, 2 and 3. A list begins with 0.
+            boolean isList = own.contains("0") && areNumbers(own);
+            if (!isList || areNumbers(names)) {
+                names.addAll(own);
+            }
+            if (isList || (isClient && !names.isEmpty())) {
+                break;
+            }
+        }
+        return names;
+    }
+
+    private static boolean areNumbers(Set<String> names) {
+        return names.stream().allMatch(name -> name.matches("\\d+"));
     }
 
     /** Spring Boot can't bind a single text to a map. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.ConfigurationChangedEvent;
 import io.balsa.spring.OneNode;
 import io.balsa.spring.TestApplications;
@@ -221,8 +222,25 @@ class ConfigImportTest {
     }
 
     @Test
+    void theServersOfAProfileReplaceThoseOfTheApplication() throws IOException {
+        file(
+                "application.yaml",
+                "balsa.mode: client",
+                "balsa.nodes:",
+                "- " + TestPorts.address(),
+                "- " + TestPorts.address());
+        file("application-staging.yaml", "balsa.nodes: ['" + server.clientAddress() + "']");
+        try (ConfigurableApplicationContext context =
+                run("spring.profiles.active=staging", "spring.config.import=balsa:config/")) {
+            assertThat(context.getBean(BalsaProperties.class).nodes()).containsOnlyKeys("0");
+        }
+    }
+
+    @Test
     void aValueThatCanNotBeDecryptedFailsTheStart() {
         values.put("config/shop/password", "{cipher}malformed");
+        assertThatThrownBy(() -> runClient("spring.config.import=balsa:config/shop/"))
+                .hasMessage("The property 'password' in balsa:config/shop/ can't be decrypted.");
         assertThatThrownBy(() -> runClient("spring.config.import=balsa:config/shop/", "encrypt.key=k"))
                 .hasMessage("The property 'password' in balsa:config/shop/ can't be decrypted.");
         try (ConfigurableApplicationContext context =

@@ -17,15 +17,23 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class BalsaPropertiesTest {
     private static Map<String, String> nodes(Map<String, String> properties) {
@@ -76,6 +84,51 @@ class BalsaPropertiesTest {
                 .run(context -> assertThat(
                                 context.getBean(BalsaProperties.class).nodes())
                         .containsOnly(Map.entry("n3", "a:3")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            client   | [0]=s:1          | [0]=p:1 [1]=p:2       | {0=s:1}
+            client   | .a=s:1           | .a=p:1 .b=p:2         | {a=s:1}
+            client   | .a=s:1           | [0]=p:1 [1]=p:2       | {a=s:1}
+            client   | [0]=${staging}   | .a=p:1                | {0=s:9}
+            client   | _0=s:1           | [0]=p:1 [1]=p:2       | {0=s:1}
+            client   | _N1=s:1          | .n1=p:1 .n2=p:2       | {n1=s:1}
+            embedded | [0]=s:1          | [0]=p:1 [1]=p:2       | {0=s:1}
+            embedded | .a=s:1           | [0]=p:1 [1]=p:2       | {a=s:1}
+            embedded | _N1=s:1          | .n1=p:1 .n2=p:2       | {n1=s:1, n2=p:2}
+            embedded | _2=s:1           | [1]=p:1 [2]=p:2       | {2=s:1, 1=p:1}
+            auto     | _N1=s:1          | .n1=p:1 .n2=p:2       | {n1=s:1, n2=p:2}
+            """)
+    void onlyTheNamedEntriesOfANodeMerge(String mode, String higher, String lower, String nodes) {
+        StandardEnvironment environment = new StandardEnvironment();
+        MutablePropertySources sources = environment.getPropertySources();
+        sources.addFirst(new MapPropertySource("arguments", Map.of("balsa.mode", mode, "staging", "s:9")));
+        sources.addLast(
+                higher.startsWith("_")
+                        ? new SystemEnvironmentPropertySource("test-systemEnvironment", entries("BALSA_NODES", higher))
+                        : new MapPropertySource("profile", entries("balsa.nodes", higher)));
+        sources.addLast(new MapPropertySource("file", entries("balsa.nodes", lower)));
+
+        assertThat(Binder.get(environment)
+                        .bind(
+                                "balsa.nodes",
+                                Bindable.mapOf(String.class, String.class),
+                                new ClusterNodesText(BindHandler.DEFAULT))
+                        .get())
+                .hasToString(nodes);
+    }
+
+    private static Map<String, Object> entries(String prefix, String entries) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        for (String entry : entries.split(" ", -1)) {
+            String[] nameAndValue = entry.split("=", 2);
+            properties.put(prefix + nameAndValue[0], nameAndValue[1]);
+        }
+        return properties;
     }
 
     private static BalsaProperties bind(Map<String, String> properties) {

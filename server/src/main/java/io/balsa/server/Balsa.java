@@ -214,10 +214,20 @@ public final class Balsa {
     private static String message(ParameterException e, String hint) {
         if (e instanceof UnmatchedArgumentException unmatched) {
             List<String> meant = unmatched.getSuggestions();
-            return "'" + unmatched.getUnmatched().get(0) + "' is neither a command nor an option here" + hint
+            return unmatchedName(unmatched) + " is neither a command nor an option here" + hint
                     + (meant.isEmpty() ? "" : "; did you mean " + String.join(" or ", meant) + "?");
         }
         return e.getMessage().replaceAll("\\s*\\R\\s*", " ") + hint;
+    }
+
+    /** Quotes nothing that may be a password, as in {@code --password=…} and {@code user add alice …}. */
+    private static String unmatchedName(UnmatchedArgumentException failure) {
+        String word = failure.getUnmatched().get(0);
+        if (word.startsWith("-")) {
+            return "'" + word.split("=", 2)[0] + "'";
+        }
+        boolean setsPassword = failure.getCommandLine().getCommandSpec().findOption("--new-password-file") != null;
+        return setsPassword ? "the argument after the user's name" : "'" + word + "'";
     }
 
     private static int printFailure(Exception e, PrintWriter err) {

@@ -4,6 +4,7 @@ import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.redis.ClusterServers;
 import io.balsa.backends.redis.LettuceNetty;
 import io.balsa.backends.redis.OwnClient;
+import io.balsa.backends.redis.RedisAddresses;
 import io.balsa.backends.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
@@ -55,8 +56,8 @@ public final class RedisDiscovery {
      * @param uri such as {@code redis://localhost:6379}
      */
     public static ServiceDiscovery connect(String uri) {
-        return OptionalLibrary.LETTUCE.use(
-                () -> connect(RedisURI.create(uri), RedisDiscoveryOptions.defaults(), DiscoveryOptions.defaults()));
+        return OptionalLibrary.LETTUCE.use(() ->
+                connect(RedisAddresses.parse(uri), RedisDiscoveryOptions.defaults(), DiscoveryOptions.defaults()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.lock.consul;
 
+import io.balsa.raft.logging.Redacted;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -70,7 +71,8 @@ final class DirectRequests {
         String answer = put("session/create", body, () -> {});
         Matcher id = ID.matcher(answer);
         if (!id.find()) {
-            throw new AnsweredException("Consul at [" + url + "] answered without a session: " + answer, OK);
+            throw new AnsweredException(
+                    "Consul at [" + Redacted.address(url) + "] answered without a session: " + answer, OK);
         }
         return id.group(1);
     }
@@ -101,10 +103,12 @@ final class DirectRequests {
                 return answer;
             }
             throw new AnsweredException(
-                    "Consul request to [" + url + path + "] failed with status [" + response.code() + "]: " + answer,
+                    "Consul request to [" + Redacted.address(url + path) + "] failed with status [" + response.code()
+                            + "]: " + answer,
                     response.code());
         } catch (IOException e) {
-            throw new ConsulException("Consul request to [" + url + path + "] failed due to IOException", e);
+            throw new ConsulException(
+                    "Consul request to [" + Redacted.address(url + path) + "] failed due to IOException", e);
         }
     }
 

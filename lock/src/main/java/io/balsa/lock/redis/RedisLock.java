@@ -6,6 +6,7 @@ import io.balsa.backends.OptionalLibrary;
 import io.balsa.backends.redis.LettuceNetty;
 import io.balsa.backends.redis.MasterServer;
 import io.balsa.backends.redis.OwnClient;
+import io.balsa.backends.redis.RedisAddresses;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LeasingLock;
 import io.balsa.lock.LockOptions;
@@ -72,7 +73,8 @@ public final class RedisLock {
 
     /** Like {@link #connect(String)}, usually with {@link LockOptions#renewing}. */
     public static DistributedLock connect(String uri, LockOptions options) {
-        return OptionalLibrary.LETTUCE.use(() -> connect(RedisURI.create(uri), RedisLockOptions.defaults(), options));
+        return OptionalLibrary.LETTUCE.use(
+                () -> connect(RedisAddresses.parse(uri), RedisLockOptions.defaults(), options));
     }
 
     /**

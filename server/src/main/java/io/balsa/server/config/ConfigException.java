@@ -1,5 +1,6 @@
 package io.balsa.server.config;
 
+import io.balsa.raft.logging.Redacted;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.nio.file.Path;
@@ -9,7 +10,7 @@ public final class ConfigException extends CommandFailure {
     private static final long serialVersionUID = 1L;
 
     private ConfigException(String line) {
-        super(ExitCode.CONFIGURATION, line);
+        super(ExitCode.CONFIGURATION, Redacted.keys(line));
     }
 
     /** An error that concerns the whole file. */

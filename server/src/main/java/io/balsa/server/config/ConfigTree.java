@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -36,6 +38,9 @@ final class ConfigTree {
     private static final int MAX_FILE_BYTES = 1 << 20;
     /** The parser gives the last one to values that only consist of a reference to an environment variable. */
     private static final Set<Tag> PLAIN_TAGS = Set.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.ENV_TAG);
+
+    /** YAML reads <code>{key:value}</code> and <code>{key=value}</code> as one key. */
+    private static final Pattern KEY_WITH_VALUE = Pattern.compile("([\\w.-]+) *[:=]");
 
     private final Path file;
     private final UnaryOperator<String> variables;
@@ -182,6 +187,12 @@ final class ConfigTree {
             String key = nameOf(path, tuple.getKeyNode());
             String childPath = join(path, key);
             int line = line(tuple.getKeyNode());
+            Matcher withValue = KEY_WITH_VALUE.matcher(key);
+            if (withValue.lookingAt() && !childPath.startsWith("cap.")) {
+                // The value may be a secret.
+                throw ConfigException.at(
+                        file, line, join(path, withValue.group(1)) + ": write a colon and a space after this key");
+            }
             Integer firstLine = seen.putIfAbsent(key, line);
             if (firstLine != null) {
                 throw ConfigException.at(file, line, childPath + ": given twice; first in line " + firstLine);

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.logging.Redacted;
 import io.balsa.server.TextFiles;
 import io.balsa.server.UserPath;
 import java.io.IOException;
@@ -113,6 +114,9 @@ record ConfigValue(Path file, int line, String path, String written, String text
     }
 
     Path directory() {
+        if (text.contains("-----BEGIN ")) {
+            throw wrong("expected the path of a file, found its content");
+        }
         try {
             if (!text.isEmpty()) {
                 return UserPath.of(text);
@@ -200,9 +204,9 @@ record ConfigValue(Path file, int line, String path, String written, String text
                 return url;
             }
         } catch (URISyntaxException e) {
-            throw wrong("'" + text + "' is not a URL: " + e.getReason());
+            throw wrong("'" + Redacted.address(written) + "' is not a URL: " + e.getReason());
         }
-        throw wrong("'" + text + "' is not a URL like http://collector:4318");
+        throw wrong("'" + Redacted.address(written) + "' is not a URL like http://collector:4318");
     }
 
     /** A number of bytes. */

@@ -42,8 +42,9 @@ final class Spelling {
 
     /** Whether a path is that of a secret, or of a section with secrets. Then no message has its value. */
     static boolean hasSecrets(String path) {
-        return !path.isEmpty()
-                && Arrays.stream(ConfigKey.values())
+        // A file that is one text may be that of a password.
+        return path.isEmpty()
+                || Arrays.stream(ConfigKey.values())
                         .filter(key -> key.type() == ConfigType.SECRET || key.type() == ConfigType.SECRETS)
                         .anyMatch(key -> (key.path() + ".").startsWith(path + ".") || path.startsWith(key.path()));
     }

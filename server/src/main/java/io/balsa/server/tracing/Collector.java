@@ -1,6 +1,7 @@
 package io.balsa.server.tracing;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Redacted;
 import io.balsa.server.config.TracingConfig;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.Attributes;
@@ -22,13 +23,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 
 /**
  * Sends spans to a collector, by OTLP over HTTP. Up to 2048 spans wait. While the collector can't be reached, further ones are dropped.
  */
 final class Collector implements OpenTelemetry, AutoCloseable {
     private static final String USUAL_ENDPOINT = "http://localhost:4318";
+    private static final String ENDPOINT = "OTEL_EXPORTER_OTLP_ENDPOINT";
     private static final String HEADERS = "OTEL_EXPORTER_OTLP_HEADERS";
+    /** The token and the field value of RFC 9110. The JDK's client rejects others, and quotes them. */
+    private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e\\x80-\\xff]*");
     private static final String PATH = "/v1/traces";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration BETWEEN_REQUESTS = Duration.ofSeconds(1);
@@ -57,10 +64,16 @@ final class Collector implements OpenTelemetry, AutoCloseable {
         String endpoint = endpoint(config, System.getenv());
         // Spans that were refused are not sent again, so that the later ones need not wait.
         OtlpHttpSpanExporterBuilder exporter = OtlpHttpSpanExporter.builder()
-                .setEndpoint(endpoint)
                 .setTimeout(TIMEOUT)
                 .setRetryPolicy(null)
                 .setMeterProvider(MeterProvider.noop());
+        try {
+            exporter.setEndpoint(endpoint);
+        } catch (IllegalArgumentException malformed) {
+            // Its message has the password.
+            throw new IllegalArgumentException("'" + Redacted.address(endpoint) + "' is not a URL like "
+                    + USUAL_ENDPOINT + "; correct " + ENDPOINT);
+        }
         headers(System.getenv().getOrDefault(HEADERS, "")).forEach(exporter::addHeader);
         Resource resource = Resource.create(Attributes.builder()
                 .put("service.name", config.service())
@@ -81,7 +94,7 @@ final class Collector implements OpenTelemetry, AutoCloseable {
     static String endpoint(TracingConfig config, Map<String, String> environment) {
         String base = config.endpoint()
                 .map(Object::toString)
-                .orElseGet(() -> environment.getOrDefault("OTEL_EXPORTER_OTLP_ENDPOINT", USUAL_ENDPOINT));
+                .orElseGet(() -> environment.getOrDefault(ENDPOINT, USUAL_ENDPOINT));
         String plain = base.endsWith("/") ? base.substring(0, base.length() - 1) : base;
         return plain.endsWith(PATH) ? plain : plain + PATH;
     }
@@ -99,6 +112,9 @@ final class Collector implements OpenTelemetry, AutoCloseable {
             if (equals > 0) {
                 String name = header.substring(0, equals).strip();
                 String value = header.substring(equals + 1).strip().replace("+", "%2B");
+                if (!HEADER_NAME.matcher(name).matches()) {
+                    throw new IllegalArgumentException("a header in " + HEADERS + " is not of the form name=value");
+                }
                 try {
                     values.put(name, URLDecoder.decode(value, StandardCharsets.UTF_8));
                 } catch (IllegalArgumentException malformed) {
@@ -106,6 +122,10 @@ final class Collector implements OpenTelemetry, AutoCloseable {
                             "the header '" + name + "' in " + HEADERS
                                     + " has a '%' that two hexadecimal digits do not follow; write %25 for this character",
                             malformed);
+                }
+                if (!HEADER_VALUE.matcher(values.get(name)).matches()) {
+                    throw new IllegalArgumentException("the header '" + name + "' in " + HEADERS
+                            + " has a line break or another character that HTTP does not allow; remove it");
                 }
             }
         }

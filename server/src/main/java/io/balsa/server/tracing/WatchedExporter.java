@@ -1,6 +1,7 @@
 package io.balsa.server.tracing;
 
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.Redacted;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
@@ -21,7 +22,7 @@ final class WatchedExporter implements SpanExporter {
     /** @param onExport gets the reason of a failure, or nothing */
     WatchedExporter(SpanExporter exporter, String endpoint, Consumer<Optional<String>> onExport) {
         this.exporter = exporter;
-        this.endpoint = endpoint;
+        this.endpoint = Redacted.address(endpoint);
         this.onExport = onExport;
     }
 

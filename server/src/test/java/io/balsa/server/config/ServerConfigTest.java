@@ -243,7 +243,9 @@ class ServerConfigTest {
                 Arguments.of("# nothing\n", ": the file is empty"),
                 Arguments.of(
                         "just text\n",
-                        ":1: expected a mapping with the keys cluster, node, nodes, network, raft, log, snapshot, state, health_check, audit, transactions, tls, encryption, http, monitoring, cap, consistency, fault_tolerance, found 'just text'"),
+                        ":1: expected a mapping with the keys cluster, node, nodes, network, raft, log,"
+                                + " snapshot, state, health_check, audit, transactions, tls, encryption, http,"
+                                + " monitoring, cap, consistency, fault_tolerance, found a text"),
                 Arguments.of("cluster:\n  id: a\n node: b\n", ":3: not valid YAML: "),
                 Arguments.of(
                         "cluster: {id: a}\n---\ncluster: {id: b}\n", ":2: not valid YAML: but found another document"),
@@ -293,5 +295,36 @@ class ServerConfigTest {
             assertThat(failure.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
             assertThat(failure.getMessage()).startsWith(file + expected).doesNotContain("\n");
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "encryption: {key:KEY}",
+                "encryption: {key=KEY}",
+                "encryption: {key KEY}",
+                "encryption: {KEY}",
+                "encryption: {KEY: a, KEY: b}",
+                "encryption: {old_keys: [], KEY}",
+                "encryption:\n  key:KEY",
+                "encryption: {key: *KEY}",
+                "encryption: {key: !KEY a}",
+                "encryption: {key: 'file:KEY'}",
+                "monitoring: {tracing: {endpoint:http://user:sesame@host}}",
+                "monitoring: {tracing: {endpoint: 'http://user:sesame^@host'}}",
+                "monitoring: {tracing: {endpoint: 'grpc://host?token=sesame'}}",
+                "tls: {certificate: a, authority: b, key: '-----BEGIN PRIVATE KEY----- sesame'}"
+            })
+    void noErrorQuotesASecret(String mistake) {
+        String key = "5e5a".repeat(16);
+        assertThatThrownBy(() -> read(GOOD + mistake.replace("KEY", key).replace("PRIVATE " + key, "PRIVATE KEY")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageMatching(".*:1[67]: .*")
+                .hasMessageNotContainingAny("sesame", "5e5a");
+    }
+
+    @Test
+    void theFileOfAPasswordIsNotQuoted() {
+        assertThatThrownBy(() -> read("sesame")).hasMessageEndingWith("found a text");
     }
 }

@@ -3,11 +3,18 @@ package io.balsa.server.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.server.config.TracingConfig;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class CollectorTest {
     private static final Map<String, String> ENVIRONMENT = Map.of("OTEL_EXPORTER_OTLP_ENDPOINT", "http://common:4318/");
@@ -37,5 +44,30 @@ class CollectorTest {
     @Test
     void theWholeAddressIsTakenToo() {
         assertThat(endpoint("http://mine:1/v1/traces", Map.of())).isEqualTo("http://mine:1/v1/traces");
+    }
+
+    @Test
+    void aMalformedHeaderIsNotQuoted() {
+        for (String header : List.of("authorization: Basic sesame==", "key=sesame%0A", "key=sesame%E2%82%AC")) {
+            assertThatThrownBy(() -> Collector.headers(header))
+                    .hasMessageContaining("OTEL_EXPORTER_OTLP_HEADERS")
+                    .hasMessageNotContaining("sesame");
+        }
+    }
+
+    @Test
+    void aWarningNamesTheCollectorWithoutItsPassword() {
+        SpanExporter closed = OtlpHttpSpanExporter.builder().build();
+        closed.shutdown();
+        Logger logger = (Logger) LoggerFactory.getLogger(WatchedExporter.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            new WatchedExporter(closed, "http://user:sesame@localhost:1/v1/traces", failure -> {}).export(List.of());
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list.get(0).getFormattedMessage()).contains("http://***@localhost:1/v1/traces");
     }
 }

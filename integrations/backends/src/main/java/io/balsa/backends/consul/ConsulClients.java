@@ -1,6 +1,7 @@
 package io.balsa.backends.consul;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.logging.Redacted;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -59,18 +60,17 @@ public final class ConsulClients {
         String lower = address.toLowerCase(Locale.ROOT);
         boolean hasScheme = lower.startsWith("http://") || lower.startsWith("https://");
         String url = hasScheme ? address : "http://" + address;
-        URISyntaxException cause = null;
+        String reason = "";
         try {
             URI parsed = new URI(url);
             if (parsed.getHost() != null && (hasScheme || parsed.getPort() >= 0)) {
                 return url;
             }
         } catch (URISyntaxException e) {
-            cause = e;
+            // The exception's message has the whole address.
+            reason = " (" + e.getReason() + ")";
         }
-        throw new IllegalArgumentException(
-                "'" + address + "' is not the address of a Consul agent; write http://127.0.0.1:8500,"
-                        + " https://consul.example.org:8501, or 127.0.0.1:8500",
-                cause);
+        throw new IllegalArgumentException("'" + Redacted.address(address) + "' is not the address of a Consul agent"
+                + reason + "; write http://127.0.0.1:8500, https://consul.example.org:8501, or 127.0.0.1:8500");
     }
 }

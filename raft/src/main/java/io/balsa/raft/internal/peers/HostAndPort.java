@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.peers;
 
+import io.balsa.raft.logging.Redacted;
 import java.util.Objects;
 
 /**
@@ -36,20 +37,23 @@ public record HostAndPort(String host, int port) {
      */
     public static HostAndPort parse(String text) {
         Objects.requireNonNull(text, "text");
-        int scheme = text.indexOf("://");
-        if (scheme >= 0) {
+        if (text.contains("://")) {
+            String shown = Redacted.address(text);
+            int scheme = shown.indexOf("://");
             throw new IllegalArgumentException("an address has the form host:port, without '"
-                    + text.substring(0, scheme + 3) + "', unlike '" + text + "'");
+                    + (scheme < 0 ? "://" : shown.substring(0, scheme + 3)) + "', unlike '" + shown + "'");
         }
         int colon = text.lastIndexOf(':');
         if (colon <= 0 || colon == text.length() - 1) {
-            throw new IllegalArgumentException("an address has the form host:port, unlike '" + text + "'");
+            throw new IllegalArgumentException(
+                    "an address has the form host:port, unlike '" + Redacted.address(text) + "'");
         }
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("an IPv6 address must be in brackets, unlike '" + text + "'");
+            throw new IllegalArgumentException(
+                    "an IPv6 address must be in brackets, unlike '" + Redacted.address(text) + "'");
         }
         return new HostAndPort(host, parsePort(text, text.substring(colon + 1)));
     }
@@ -62,7 +66,8 @@ public record HostAndPort(String host, int port) {
     public static HostAndPort parseReachable(String text) {
         HostAndPort address = parse(text);
         if (address.port() == 0) {
-            throw new IllegalArgumentException("the port of an address to connect to can't be 0, as in '" + text + "'");
+            throw new IllegalArgumentException(
+                    "the port of an address to connect to can't be 0, as in '" + Redacted.address(text) + "'");
         }
         return address;
     }
@@ -72,7 +77,8 @@ public record HostAndPort(String host, int port) {
         for (int i = 0; i < digits.length(); i++) {
             char c = digits.charAt(i);
             if (c < '0' || c > '9' || digits.length() > 5) {
-                throw new IllegalArgumentException("a port is a number from 0 to 65535, unlike that of '" + text + "'");
+                throw new IllegalArgumentException(
+                        "a port is a number from 0 to 65535, unlike that of '" + Redacted.address(text) + "'");
             }
             port = port * 10 + (c - '0');
         }

@@ -70,7 +70,7 @@ final class YamlSyntax {
         if (!(node instanceof AliasEvent alias)) {
             node.getAnchor().ifPresent(anchors::add);
         } else if (!anchors.contains(alias.getAlias())) {
-            throw invalid(node.getStartMark(), "the alias *" + alias.getAlias() + " has no anchor");
+            throw invalid(node.getStartMark(), "the alias has no anchor; put a text that begins with * in quotes");
         }
         Parent parent = parents.peek();
         boolean isKey = parent != null && parent.isMapping && parent.children++ % 2 == 0;

@@ -35,7 +35,7 @@ class YamlSyntaxTest {
                         "a: {b: 1}\nc: 1\na: 2",
                         "line 3: duplicate key 'a'",
                         "a: &x 1\n---\nb: *x",
-                        "line 3: the alias *x has no anchor",
+                        "line 3: the alias has no anchor; put a text that begins with * in quotes",
                         "[".repeat(100_000),
                         "more than 50 levels")
                 .forEach((text, problem) -> assertThatThrownBy(() -> check(text))

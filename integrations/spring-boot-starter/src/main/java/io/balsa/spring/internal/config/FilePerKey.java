@@ -34,6 +34,10 @@ import org.springframework.core.io.ByteArrayResource;
 final class FilePerKey implements KeyLayout {
     private static final Log LOG = Log.of(ImportedProperties.class);
     private static final String ACTIVATE = "spring.config.activate.";
+    private static final String LEGACY_PROFILES = "spring.profiles";
+    /** How SnakeYAML prints a position. Its types can't be used, since an application need not have them. */
+    private static final Pattern YAML_LINE = Pattern.compile("(?m)^ in '\\w+', line (\\d+), column \\d+:$");
+
     private static final Pattern FROM_INDEX = Pattern.compile("\\[\\d+].*");
 
     private final Environment environment;
@@ -93,8 +97,7 @@ final class FilePerKey implements KeyLayout {
         }
         try {
             return new Parsed(value.revision(), parse(value));
-        } catch (IOException | RuntimeException | StackOverflowError e) {
-            // A YAML alias within its own anchor overflows the stack of the parser.
+        } catch (IOException | RuntimeException e) {
             String problem = "'" + value.key() + "' is not a valid " + (isYaml ? "YAML" : "properties") + " file";
             String reason =
                     e.getMessage() == null ? e.toString() : e.getMessage().strip();
@@ -109,10 +112,13 @@ final class FilePerKey implements KeyLayout {
     private Map<String, Object> parse(KeyValue value) throws IOException {
         String text = UnicodeText.decode("the value", value.value());
         List<PropertySource<?>> documents = isYaml
-                ? new YamlPropertySourceLoader().load(value.key(), resourceOf(text))
+                ? loadYaml(value.key(), text)
                 : new PropertiesPropertySourceLoader().load(value.key(), resourceOf(escaped(text)));
         Map<String, Object> properties = new LinkedHashMap<>();
         for (PropertySource<?> document : documents) {
+            if (document.containsProperty(LEGACY_PROFILES) || document.containsProperty(LEGACY_PROFILES + "[0]")) {
+                throw new IllegalArgumentException("replace " + LEGACY_PROFILES + " with " + ACTIVATE + "on-profile");
+            }
             if (isActive(document)) {
                 Map<String, Object> own = new LinkedHashMap<>();
                 for (String name : ((EnumerablePropertySource<?>) document).getPropertyNames()) {
@@ -124,6 +130,22 @@ final class FilePerKey implements KeyLayout {
             }
         }
         return properties;
+    }
+
+    /** The parser's exceptions quote the file, which may have passwords, so only their line numbers are passed on. */
+    private static List<PropertySource<?>> loadYaml(String name, String text) throws IOException {
+        try {
+            return new YamlPropertySourceLoader().load(name, resourceOf(text));
+        } catch (RuntimeException | StackOverflowError e) {
+            // An alias within its own anchor overflows the stack of the parser.
+            String lines = YAML_LINE
+                    .matcher(String.valueOf(e.getMessage()))
+                    .results()
+                    .map(line -> " line " + line.group(1))
+                    .distinct()
+                    .collect(Collectors.joining(" or"));
+            throw new IllegalArgumentException(e.getClass().getSimpleName() + (lines.isEmpty() ? "" : " in" + lines));
+        }
     }
 
     private static ByteArrayResource resourceOf(String text) {

@@ -13,11 +13,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /** The values of a cache as properties. They follow the cache, except that a change which does not bind keeps the last good value. */
 final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
     private static final Log LOG = Log.of(ImportedProperties.class);
+    private static final Pattern SECRET_NAME =
+            Pattern.compile("(?i)(password|passphrase|pwd|secret|token|key)s?(\\[\\d+])?$|credentials");
+    private static final Pattern URL_WITH_SECRET = Pattern.compile("(?i)://.*@|(password|secret|token|key)=");
 
     private final KeyLayout layout;
     private volatile Map<String, Object> properties;
@@ -54,13 +58,23 @@ final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
                         name,
                         getName(),
                         problem.bean(),
-                        layout.mayRevealSecret(name, cause)
+                        layout.mayRevealSecret(name, cause) || mayQuoteSecret(selection.wanted, name, cause)
                                 ? problem.cause().getClass().getName()
                                 : cause);
             }
         });
         reported = rejected;
         return differences(before, properties);
+    }
+
+    /** A conversion may quote only a part of the value, and a placeholder may bring in that of another property. */
+    private static boolean mayQuoteSecret(Map<String, Object> properties, String rejected, String message) {
+        return properties.entrySet().stream().anyMatch(property -> {
+            String value = String.valueOf(property.getValue());
+            return (SECRET_NAME.matcher(property.getKey()).find()
+                            || URL_WITH_SECRET.matcher(value).find())
+                    && (property.getKey().equals(rejected) || (!value.isEmpty() && message.contains(value)));
+        });
     }
 
     private static Set<String> differences(Map<String, Object> one, Map<String, Object> other) {

@@ -44,10 +44,10 @@ final class EncryptionProperties {
             // Some editors begin a file with a byte order mark.
             return new String(content.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8).replace("\uFEFF", "");
         } catch (IOException | InvalidPathException e) {
+            // It is not the cause, since it would quote a key that stands in the place of the path.
             throw new StartFailure(
                     "The file " + file + " of " + property + " can't be read: " + e + ".",
-                    "Correct the path, or let the application read the file.",
-                    e);
+                    "Correct the path, or let the application read the file.");
         }
     }
 }

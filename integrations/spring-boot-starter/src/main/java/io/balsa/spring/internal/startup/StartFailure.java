@@ -1,5 +1,7 @@
 package io.balsa.spring.internal.startup;
 
+import io.balsa.raft.logging.Redacted;
+
 /** The application can't start because of its use of Balsa. Spring Boot shows the message and the action that corrects it. */
 public final class StartFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,7 +14,7 @@ public final class StartFailure extends RuntimeException {
     }
 
     public StartFailure(String message, String action, Throwable cause) {
-        super(message, cause);
+        super(Redacted.keys(message), cause);
         this.action = action;
     }
 

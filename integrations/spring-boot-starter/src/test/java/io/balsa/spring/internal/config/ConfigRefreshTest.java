@@ -4,6 +4,7 @@ import static io.balsa.statemachine.transaction.Transactions.delete;
 import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -28,10 +29,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
@@ -461,5 +465,36 @@ class ConfigRefreshTest {
         assertThatThrownBy(() -> start("app.yml"))
                 .isInstanceOf(StartFailure.class)
                 .hasMessageContaining("'app.yml' is not a valid YAML file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'sesame", "*sesame", "!sesame a", "@sesame", "sesame: b", "sesame\npassword: sesame"})
+    void aMalformedFileIsNotQuoted(String password) {
+        values.put("app.yml", "a: 1\npassword: " + password);
+        Throwable failure = catchThrowable(() -> start("app.yml"));
+
+        assertThat(failure).hasMessageContaining(password.contains("\n") ? "line 3" : "line 2");
+        assertThat(Throwables.getStackTrace(failure)).doesNotContain("sesame");
+    }
+
+    @Test
+    void aRejectedPasswordInPlainTextIsNotLogged() throws InterruptedException {
+        start("app/");
+
+        write("db/pool=redis://:hunter2@host", "password=sesame");
+        assertThat(nextChange()).containsExactly("password");
+        write("times=${password}", "greeting=hi");
+        assertThat(nextChange()).containsExactly("greeting");
+        assertThat(warnings()).hasSize(2).allSatisfy(warning -> assertThat(warning)
+                .contains("NumberFormatException")
+                .doesNotContain("hunter2", "sesame"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.profiles: test", "spring: {profiles: [test, dev]}"})
+    void aDocumentWithLegacyProfilesIsRejected(String profiles) {
+        values.put("app.yml", "db.pool: 1\n---\n" + profiles + "\ndb.pool: 2");
+        assertThatThrownBy(() -> start("app.yml"))
+                .hasMessageContaining("replace spring.profiles with spring.config.activate.on-profile");
     }
 }

@@ -91,8 +91,7 @@ public final class KeyExport {
     private void read(KeyRange range) throws IOException {
         KeyPage first = values.page(range);
         revision = first.revision();
-        if (!first.more() || revision == 0) {
-            // A server of an older version has no revisions and no watches of ranges.
+        if (!first.more()) {
             readFrom(first, range);
             return;
         }

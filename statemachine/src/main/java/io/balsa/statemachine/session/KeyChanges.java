@@ -36,7 +36,7 @@ public record KeyChanges(Kind kind, List<KeyChange> changes, long revision) {
         HISTORY_TOO_SHORT,
         /** All keys, since the cluster was restored from a backup or set up again. Earlier revisions are no longer valid. */
         CLUSTER_RESTORED,
-        /** All keys after some change, since the server has an older version, which does not know the single changes. */
+        /** Never reported: every supported server knows the single changes. */
         SERVER_TOO_OLD
     }
 

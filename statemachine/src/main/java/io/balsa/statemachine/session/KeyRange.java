@@ -126,9 +126,6 @@ public final class KeyRange {
      * The keys as they were after the entry with this log index. The cluster has the latest 100,000 changes, or fewer if they are large.
      * Earlier revisions fail with a {@link CompactedException}.
      *
-     * <p>Servers of an older version have only the present state. Then {@link KeyValues#page} shows that, with the revision 0. Other calls
-     * fail with a {@link io.balsa.raft.client.NotAppliedException}.
-     *
      * @param index for example a {@link KeyPage#revision}; 0 for the present state
      * @throws IllegalArgumentException if it is negative
      */

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param value not copied: do not modify it
  * @param revision the log index of the entry that wrote the value
  * @param createRevision the log index of the entry that created the key
- * @param version how often the key was written since it was created. 0 if the server has an older version, which does not count this
+ * @param version how often the key was written since it was created
  * @param session the {@link Session#id} of the session with which the value ends; 0 if there is none
  * @param remaining for a value that is deleted after a time: what is left of it; otherwise empty
  */

@@ -28,7 +28,7 @@ public interface PacedListener extends WatchListener {
          * Reads and handles all keys of the range. Runs on the thread of the watch, and may block. {@code SESSION} reads of the same client
          * see all writes that were acknowledged before the call.
          *
-         * @return the revision of the list; 0 if a server of an older version has answered
+         * @return the revision of the list
          * @throws RuntimeException handled like the failure of a query: the watch retries, unless the failure is permanent
          */
         long list(KeyChanges.Kind reason);

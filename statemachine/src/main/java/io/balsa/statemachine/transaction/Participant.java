@@ -16,7 +16,7 @@ public interface Participant {
     /**
      * A linearizable read of a key, which was like this from one revision through another.
      *
-     * @param sinceRevision that of the value. For an absent key a revision at or after its deletion, or 0 if the server has an older version
+     * @param sinceRevision that of the value. For an absent key a revision at or after its deletion
      * @param revision the state that the read shows
      */
     record Observation(Optional<KeyValue> value, long sinceRevision, long revision) {}

@@ -3,7 +3,6 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
@@ -24,7 +23,6 @@ import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Put;
-import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.RegisterService;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +67,6 @@ class IdleWatchesTest {
         private long applied;
         private boolean isReachable = true;
         private boolean isReplicating = true;
-        private boolean sendsProgress = true;
 
         void apply(byte[] command) {
             if (isReplicating) {
@@ -133,7 +130,7 @@ class IdleWatchesTest {
             time.schedule(TimeUnit.MILLISECONDS.toNanos(read.timeoutMillis()), end);
             if (read.minIndex() <= applied) {
                 machine.watch(
-                        sendsProgress ? read.query() : withoutProgress(read.query()),
+                        read.query(),
                         answer -> {
                             messages++;
                             if (!read.watcher().take(new ClientResponse.Answer(applied, answer, true))) {
@@ -143,17 +140,6 @@ class IdleWatchesTest {
                         reply);
             }
             return response;
-        }
-    }
-
-    private static byte[] withoutProgress(byte[] query) {
-        try {
-            return Query.parseFrom(query).toBuilder()
-                    .clearWithProgress()
-                    .build()
-                    .toByteArray();
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
         }
     }
 
@@ -304,22 +290,6 @@ class IdleWatchesTest {
         time.advance(2_000);
 
         assertThat(reported).extracting(KeyChanges::kind).containsExactly(KeyChanges.Kind.FIRST_STATE);
-    }
-
-    @Test
-    void watchesResumeAtOlderServersWhichAcknowledgeNone() {
-        leader.sendsProgress = false;
-        follower.sendsProgress = false;
-        idleWatches(1_000);
-        leader.disconnect();
-        follower.disconnect();
-        time.advance(20_000);
-
-        leader.isReachable = true;
-        follower.isReachable = true;
-        time.advance(7_000);
-
-        assertThat(leader.inFlight.size() + follower.inFlight.size()).isEqualTo(1_000);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.FormatVersions;
@@ -22,15 +21,13 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Lists and watches of keys while the cluster fails, forgets or is updated, in virtual time. */
+/** Lists and watches of keys while the cluster fails or forgets, in virtual time. */
 class KeyRangeFaultsTest {
     private static final long LONGEST_REQUEST_MILLIS = 60_000;
 
     private final VirtualTime time = new VirtualTime();
     private final VirtualCluster cluster = new VirtualCluster(time);
-    private final OlderServer older = new OlderServer(cluster);
     private final KeyValues values = connect(cluster).keyValues();
-    private final KeyValues overOlder = connect(older).keyValues();
     private final List<KeyChanges> told = new ArrayList<>();
     private final Map<String, KeyValue> copy = new TreeMap<>();
 
@@ -82,10 +79,8 @@ class KeyRangeFaultsTest {
         time.advance(30_000);
 
         assertThat(copied()).isEqualTo("k/a=2 k/b=3");
-        assertThat(kinds())
-                .startsWith(KeyChanges.Kind.FIRST_STATE)
-                .doesNotHaveDuplicates()
-                .hasSizeLessThan(3);
+        assertThat(kinds()).startsWith(KeyChanges.Kind.FIRST_STATE);
+        assertThat(kinds().subList(1, told.size())).containsOnly(KeyChanges.Kind.CHANGES);
     }
 
     /** Another client writes while this one has no connection. */
@@ -186,58 +181,6 @@ class KeyRangeFaultsTest {
         values.watch(KeyRange.of("k/").atRevision(first), told::add);
         time.advance(1_000);
         assertThat(kinds()).hasSize(3).endsWith(KeyChanges.Kind.HISTORY_TOO_SHORT);
-    }
-
-    /** An older server knows neither single changes nor revisions. The watch lists the keys again and again, and tells what is new. */
-    @Test
-    void aWatchGoesOnWhileServersAreUpdated() {
-        put("k/a", "1");
-        watch(overOlder);
-        time.advance(60_000);
-        assertThat(kinds()).containsExactly(KeyChanges.Kind.FIRST_STATE);
-        put("k/b", "2");
-        time.advance(5_000);
-        assertThat(kinds()).containsExactly(KeyChanges.Kind.FIRST_STATE, KeyChanges.Kind.SERVER_TOO_OLD);
-        assertThat(copied()).isEqualTo("k/a=1 k/b=2");
-
-        older.updateLeader();
-        time.advance(5_000);
-        assertThat(kinds()).hasSize(2);
-        put("k/b", "3");
-        time.advance(30_000);
-        assertThat(copied()).isEqualTo("k/a=1 k/b=3");
-
-        older.update();
-        time.advance(30_000);
-        int before = told.size();
-        result(values.deleteAsync("k/a"));
-        time.advance(30_000);
-        assertThat(kinds()).hasSize(before + 1).endsWith(KeyChanges.Kind.CHANGES);
-        assertThat(copied()).isEqualTo("k/b=3");
-    }
-
-    @Test
-    void anOlderServerNeverAnswersForAnotherRevision() {
-        long first = put("k/a", "1");
-        put("k/a", "2");
-        put("k/b", "3");
-        assertThat(result(values.getAtAsync("k/a", first)).orElseThrow().text()).isEqualTo("1");
-        assertThat(result(overOlder.countAsync(KeyRange.of("k/"), ReadConsistency.LINEARIZABLE)))
-                .isEqualTo(2);
-        assertThat(result(overOlder.listAsync(KeyRange.between("k/a", "k/b"), ReadConsistency.LINEARIZABLE)))
-                .extracting(KeyInfo::key)
-                .containsExactly("k/a");
-        assertThat(result(overOlder.pageAsync(KeyRange.of("k/").atRevision(first), ReadConsistency.LINEARIZABLE))
-                        .revision())
-                .isZero();
-        for (CompletableFuture<?> refused : List.of(
-                overOlder.getAtAsync("k/a", first),
-                overOlder.countAsync(KeyRange.of("k/").atRevision(first), ReadConsistency.LINEARIZABLE),
-                overOlder.listAsync(KeyRange.of("k/").atRevision(first), ReadConsistency.LINEARIZABLE))) {
-            assertThatThrownBy(() -> result(refused))
-                    .hasCauseInstanceOf(NotAppliedException.class)
-                    .hasMessageContaining("the server has an older version than this client");
-        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.balsa.raft.network.server.NettyServiceServer;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
-import io.balsa.raft.port.Watcher;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,7 +34,6 @@ class PushedWatchTest {
     private static final class Door implements RaftService {
         private final RaftService node;
         private final AtomicInteger watches = new AtomicInteger();
-        private volatile boolean isOld;
 
         Door(RaftService node) {
             this.node = node;
@@ -45,8 +43,6 @@ class PushedWatchTest {
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
             if (request instanceof ClientRequest.Read read && read.isWatched()) {
                 watches.incrementAndGet();
-                // An older server does not know the field that asks for more answers.
-                return node.submit(isOld ? read.watchedBy(Watcher.NONE) : read);
             }
             return node.submit(request);
         }
@@ -122,13 +118,6 @@ class PushedWatchTest {
             assertThat(indexes).isEmpty();
             assertThat(lists).as("further lists").isEmpty();
         }
-    }
-
-    @Test
-    void anOlderServerIsAskedAgainAfterEachChange() throws InterruptedException {
-        door.isOld = true;
-        changeAWatchedKey();
-        assertThat(door.watches).hasValueGreaterThanOrEqualTo(CHANGES);
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {

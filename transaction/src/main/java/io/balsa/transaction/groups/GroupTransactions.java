@@ -138,7 +138,7 @@ public final class GroupTransactions implements AutoCloseable {
             } catch (Throwable failure) {
                 view.end();
                 // The failure may be due to a state that never existed.
-                if (reads.areConsistent()) {
+                if (!reads.isOutdated()) {
                     throw failure;
                 }
                 backOff(tries, deadline);

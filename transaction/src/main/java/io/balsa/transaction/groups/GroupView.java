@@ -76,7 +76,7 @@ public final class GroupView {
     /** Makes the changes of the function. Returns false if it must be called again. */
     boolean commit() {
         if (written.isEmpty() || reads.isOutdated()) {
-            return reads.areConsistent();
+            return !reads.isOutdated();
         }
         GroupTransaction transaction = reads.asConditions();
         written.forEach((name, change) -> transaction.then(name.group(), change));

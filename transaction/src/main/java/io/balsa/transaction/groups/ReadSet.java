@@ -29,9 +29,6 @@ final class ReadSet {
     private final Map<String, Long> horizons = new HashMap<>();
     private boolean isOutdated;
 
-    /** Whether an older server did not say since when a key is absent. Then only a transaction can check the reads. */
-    private boolean isUnproven;
-
     ReadSet(GroupTransactions groups) {
         this.groups = groups;
     }
@@ -42,7 +39,7 @@ final class ReadSet {
         if (known != null) {
             return known.value();
         }
-        Observation read = await(observe(name));
+        Observation read = groups.await(observe(name));
         if (isOutdated || read.sinceRevision() > horizons.getOrDefault(name.group(), 0L)) {
             isOutdated = isOutdated || !areUnchanged();
             if (isOutdated) {
@@ -62,7 +59,7 @@ final class ReadSet {
             List<CompletableFuture<Observation>> again = new ArrayList<>();
             chunk.forEach(name -> again.add(observe(name)));
             for (int i = 0; i < chunk.size(); i++) {
-                Observation now = await(again.get(i));
+                Observation now = groups.await(again.get(i));
                 Observation before = reads.get(chunk.get(i));
                 if (now.sinceRevision() > before.revision()
                         || now.value().isPresent() != before.value().isPresent()) {
@@ -78,21 +75,9 @@ final class ReadSet {
         return groups.participant(name.group()).observe(name.key());
     }
 
-    private Observation await(CompletableFuture<Observation> read) {
-        Observation observed = groups.await(read);
-        isUnproven |= observed.sinceRevision() == 0;
-        return observed;
-    }
-
     /** Whether the function must be called again, whatever it has done with the exception of its read. */
     boolean isOutdated() {
         return isOutdated;
-    }
-
-    /** Whether the function has seen a state that existed. */
-    boolean areConsistent() {
-        return !isOutdated
-                && (!isUnproven || reads.size() <= 1 || asConditions().tryCommit());
     }
 
     /** A transaction that requires all keys to be unchanged. */

@@ -222,19 +222,6 @@ class GroupTransactionsTest {
         assertThat(calls).hasValue(2);
     }
 
-    /** A session whose server does not say since when a key is absent. */
-    // The proxy returns the future to its caller.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private static Session withOlderServer(Session session) {
-        Participant participant = session.participant();
-        Participant older = replacing(Participant.class, participant, "observe", arguments -> participant
-                .observe((String) arguments[0])
-                .thenApply(read -> read.value().isPresent()
-                        ? read
-                        : new Participant.Observation(read.value(), 0, read.revision())));
-        return replacing(Session.class, session, "participant", arguments -> older);
-    }
-
     private static <T> T replacing(Class<T> type, T target, String name, Function<Object[], Object> replacement) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
@@ -276,23 +263,6 @@ class GroupTransactionsTest {
             assertThat(discarding.get().isCommitted()).isTrue();
             assertThat(text(eu, "account/7")).isEqualTo("60");
             assertThat(text(us, "account/8")).isEqualTo("40");
-        }
-    }
-
-    @Test
-    void withAnOlderServerTheReadsAreCheckedBeforeAnExceptionLeaves() {
-        try (GroupTransactions older = GroupTransactions.over(Map.of("eu", withOlderServer(eu), "us", us))) {
-            boolean areThere = older.transact(accounts -> {
-                boolean isThere = accounts.get("us", "account/8").isPresent();
-                groups.transaction()
-                        .then("eu", delete("account/7"))
-                        .then("us", delete("account/8"))
-                        .commit();
-                assertThat(accounts.get("eu", "account/7").isPresent()).isEqualTo(isThere);
-                return isThere;
-            });
-
-            assertThat(areThere).isFalse();
         }
     }
 

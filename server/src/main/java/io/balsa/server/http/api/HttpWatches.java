@@ -134,7 +134,6 @@ final class HttpWatches {
 
             @Override
             public void onChunk(KeyChanges chunk, boolean isLast) {
-                listing.changed();
                 if (chunked == null) {
                     chunked = events.sendInPages(
                             Long.toString(chunk.revision()),
@@ -148,7 +147,6 @@ final class HttpWatches {
 
             @Override
             public void onChanges(KeyChanges changes) {
-                listing.changed();
                 events.send(Long.toString(changes.revision()), "changes", KeyJson.of(changes));
             }
         }

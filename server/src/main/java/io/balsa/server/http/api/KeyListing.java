@@ -11,7 +11,6 @@ import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValues;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -33,15 +32,6 @@ final class KeyListing {
     private final KeyValues values;
     private final KeyRange range;
     private final EventStream stream;
-    /** The last list that was sent, if no change has followed it. */
-    private Optional<Summary> sent = Optional.empty();
-
-    /** Each write has a higher revision than all before, and each deletion leaves fewer keys. So lists with equal summaries are equal. */
-    private record Summary(long keys, long valueBytes, long lastRevision) {
-        Summary with(KeyInfo key) {
-            return new Summary(keys + 1, valueBytes + key.size(), Math.max(lastRevision, key.revision()));
-        }
-    }
 
     KeyListing(KeyValues values, KeyRange range, EventStream stream) {
         this.values = values;
@@ -49,35 +39,27 @@ final class KeyListing {
         this.stream = stream;
     }
 
-    /** Called when the watch has sent a change. */
-    void changed() {
-        sent = Optional.empty();
-    }
-
     /** Sends the list, or ends the stream. Returns the revision of the list. */
     long send(KeyChanges.Kind reason) {
-        Summary summary = new Summary(0, 0, 0);
+        long keys = 0;
+        long valueBytes = 0;
         KeyRange rest = range.first(KEYS_PER_SUMMARY_PAGE);
         KeyPage page;
         do {
             KeyRange next = rest;
             page = stream.withCapacity(HttpKeys.memoryOf(KEYS_PER_SUMMARY_PAGE, 0), () -> read(next));
             for (KeyInfo key : page.keys()) {
-                summary = summary.with(key);
+                keys++;
+                valueBytes += key.size();
             }
-            if (reason == KeyChanges.Kind.FIRST_STATE
-                    && (summary.keys() > MAX_KEYS || summary.valueBytes() > MAX_VALUE_BYTES)) {
+            if (reason == KeyChanges.Kind.FIRST_STATE && (keys > MAX_KEYS || valueBytes > MAX_VALUE_BYTES)) {
                 stream.fail(tooLarge());
                 return page.revision();
             }
             rest = rest.after(page);
         } while (page.more());
-        long revision = page.revision();
-        if (reason != KeyChanges.Kind.SERVER_TOO_OLD || !sent.equals(Optional.of(summary))) {
-            new Pages(reason, revision, summary.keys()).send();
-            sent = Optional.of(summary);
-        }
-        return revision;
+        new Pages(reason, page.revision(), keys).send();
+        return page.revision();
     }
 
     private static ApiException tooLarge() {
@@ -95,7 +77,6 @@ final class KeyListing {
     /** The pages of one list. */
     private final class Pages {
         private final EventStream.PagedEvent event;
-        /** 0 for a server of an older version, which has only its current state. */
         private final long revision;
 
         private long missingKeys;
@@ -135,7 +116,7 @@ final class KeyListing {
             missingKeys -= whole.size();
             boolean isChanged =
                     whole.stream().anyMatch(key -> key.revision() > revision) || (!more && missingKeys != 0);
-            if (revision != 0 && isChanged) {
+            if (isChanged) {
                 throw new ApiException(
                         503, "unavailable", "the keys changed faster than the client read them; a retry can succeed");
             }

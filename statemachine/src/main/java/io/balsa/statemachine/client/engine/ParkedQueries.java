@@ -22,8 +22,7 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>A probe asks the leader for its log index, and each server with watches whether it has come as far. A server that is cut off from the
  *       others looks just like one without changes, so its watches move to the leader.
- *   <li>Failed watches queue for their retry. A few go after each backoff, and each success releases more. A successful probe releases all,
- *       since an older server does not acknowledge a watch.
+ *   <li>Failed watches queue for their retry. A few go after each backoff, and each success releases more.
  * </ul>
  *
  * <p>Its state belongs to the {@link Loop}. The public methods may be called from any thread.
@@ -50,7 +49,6 @@ public final class ParkedQueries {
     private int backoffs;
     private long avoidFollowersUntilNanos;
     private long nextWarningNanos;
-    private volatile boolean areServersCurrent;
 
     /** The leader's index at the previous probe. Each healthy server has applied it by now. */
     private long dueIndex;
@@ -120,15 +118,6 @@ public final class ParkedQueries {
         }
     }
 
-    /** Whether the last server that had a watch acknowledged it. */
-    boolean areServersCurrent() {
-        return areServersCurrent;
-    }
-
-    void serversAreCurrent(boolean value) {
-        areServersCurrent = value;
-    }
-
     boolean avoidsFollowers() {
         return avoidFollowersUntilNanos - engine.runtime().nanoTime() > 0;
     }
@@ -173,7 +162,6 @@ public final class ParkedQueries {
             if (failure == null) {
                 earlier.forEach(watch -> watch.check(leaderIndex, askedNanos));
                 checkServers(earlier, leaderIndex, askedNanos);
-                release(retries.size());
             }
             scheduleProbe();
         });

@@ -35,10 +35,10 @@ import java.util.function.Consumer;
 public final class ParkedQuery {
     private static final Log LOG = Log.of(ParkedQuery.class);
 
-    /** How long an older server keeps a watch. It may never notice that the client has left. */
-    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** A server that has not acknowledged a watch in this time loses it to another. */
+    private static final long ACKNOWLEDGEMENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How long a current server does, which is the most that it allows. {@link ParkedQueries} checks on it meanwhile. */
+    /** How long a server keeps an idle watch, which is the most that it allows. {@link ParkedQueries} checks on it. */
     private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private static final long UNCHANGED_NANOS = TimeUnit.SECONDS.toNanos(18);
@@ -75,7 +75,7 @@ public final class ParkedQuery {
     private Follower follower;
 
     private Executor trace = Runnable::run;
-    private long pollNanos = POLL_NANOS;
+    private long pollNanos = IDLE_NANOS;
     private long totalNanos = Long.MAX_VALUE;
 
     /** Null between two requests. */
@@ -87,13 +87,11 @@ public final class ParkedQuery {
     private ReadConsistency consistencyAtLeader = ReadConsistency.LINEARIZABLE;
     private boolean wantsLeader;
     private boolean isAtLeader;
-    private boolean isIdleRequest;
     private long sentNanos;
     private long unchangedNanos;
 
     private volatile boolean hasResponses;
     private volatile boolean isRejecting;
-    private volatile boolean isAcknowledged;
     private volatile long heardNanos;
 
     /** @param minIndex the lowest log index of a response */
@@ -140,12 +138,6 @@ public final class ParkedQuery {
         follower = newFollower;
         wantsLeader = atLeader;
         return start(fill.andThen(builder -> builder.setWithProgress(true)));
-    }
-
-    /** Reports that a response was progress, which older servers never send. From any thread. */
-    public void acknowledge() {
-        isAcknowledged = true;
-        engine.parked().serversAreCurrent(true);
     }
 
     /** Decodes a response, and throws its error. From any thread. */
@@ -208,12 +200,10 @@ public final class ParkedQuery {
             return;
         }
         isAtLeader = wantsLeader || engine.parked().avoidsFollowers();
-        isIdleRequest = follower != null && engine.parked().areServersCurrent();
         ReadConsistency consistency = isAtLeader ? consistencyAtLeader : ReadConsistency.SESSION;
         // The leader has every index of its own log, and the generation in the query tells it of another log.
         long lowestIndex = isAtLeader ? 0 : minIndex;
-        Duration timeout = Durations.atLeastOneMilli(
-                Duration.ofNanos(Math.min(isIdleRequest ? IDLE_NANOS : pollNanos, restNanos)));
+        Duration timeout = Durations.atLeastOneMilli(Duration.ofNanos(Math.min(pollNanos, restNanos)));
         byte[] bytes = Wire.inGeneration(query, engine.seen().generation());
         trace.execute(() -> call = follower == null
                 ? client.await(consistency, lowestIndex, bytes, timeout)
@@ -275,7 +265,7 @@ public final class ParkedQuery {
             answered(response.get());
         } else if (follower == null || hasResponses) {
             send();
-        } else if (engine.runtime().nanosSince(sentNanos) < POLL_NANOS / 2) {
+        } else if (engine.runtime().nanosSince(sentNanos) < ACKNOWLEDGEMENT_NANOS / 2) {
             // The server has no capacity for a response.
             retry();
         } else {
@@ -283,8 +273,12 @@ public final class ParkedQuery {
         }
     }
 
-    /** Nothing shows whether an older server still hears of changes, so every other request goes to the leader. */
+    /**
+     * A silent server may be cut off from the others, so every other request goes to the leader. The next requests are
+     * short, since a request reports its rejections only when it ends.
+     */
     private void timedOut() {
+        pollNanos = ACKNOWLEDGEMENT_NANOS;
         wantsLeader = !isAtLeader;
         send();
     }
@@ -367,11 +361,8 @@ public final class ParkedQuery {
         }
         if (history != engine.history() || leaderIndex < minIndex) {
             follower.logReplaced();
-        } else if (call != null && isIdleRequest && !isAcknowledged && askedNanos - heardNanos >= POLL_NANOS) {
-            engine.parked().serversAreCurrent(false);
+        } else if (!hasResponses && pollNanos == IDLE_NANOS && askedNanos - sentNanos >= ACKNOWLEDGEMENT_NANOS) {
             move();
-        } else if (call != null && isAtLeader && !hasResponses && askedNanos - sentNanos > 0) {
-            confirm(sentNanos);
         }
     }
 

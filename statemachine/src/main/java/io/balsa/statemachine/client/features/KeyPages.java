@@ -1,6 +1,5 @@
 package io.balsa.statemachine.client.features;
 
-import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.client.engine.Engine;
@@ -41,7 +40,6 @@ public final class KeyPages {
     private long counted;
     private KeyRange rest;
     private int beginnings = 1;
-    private boolean isAtOneRevision;
     private boolean isSnapshotRead;
     private boolean isConfirmed = true;
 
@@ -89,9 +87,9 @@ public final class KeyPages {
         return page.thenCompose(isThrough -> isThrough ? CompletableFuture.completedFuture(keys.get()) : all());
     }
 
-    /** The revision of the whole list. 0 if a server of an older version has answered a part of it. */
+    /** The revision of the whole list. */
     public long revision() {
-        return isAtOneRevision ? rest.revision() : 0;
+        return rest.revision();
     }
 
     /** The number of keys. */
@@ -133,22 +131,10 @@ public final class KeyPages {
         keys = new PartialList<>(what(), new ArrayList<>());
         counted = 0;
         rest = range;
-        isAtOneRevision = true;
     }
 
     private boolean take(KeyList list) {
-        if (range.revision() != 0) {
-            requireRevision(what(), list.getShownRevision());
-        }
-        if (onlyCounts && list.getShownRevision() == 0) {
-            // A server of an older version has answered with the keys themselves.
-            onlyCounts = false;
-            reset();
-            return false;
-        }
-        boolean isFirst = rest.afterKey().equals(range.afterKey());
-        isAtOneRevision &= isFirst || list.getShownRevision() == rest.revision();
-        if (isFirst) {
+        if (rest.afterKey().equals(range.afterKey())) {
             rest = rest.atRevision(list.getShownRevision());
         }
         if (onlyCounts) {
@@ -211,7 +197,7 @@ public final class KeyPages {
         });
     }
 
-    /** A server of an older version looks only at what the keys begin with, and at the key to go on after. */
+    /** A query for one key of the maximum length has no end; see {@link #successorOf}. */
     private static List<KeyInfo> keysOf(KeyList list, KeyRange range) {
         return list.getKeysList().stream()
                 .filter(key -> range.contains(key.getKey()))
@@ -237,18 +223,5 @@ public final class KeyPages {
         return new CompactedException(
                 what + " was refused: the cluster no longer has this revision; its history begins at "
                         + answer.getFirstAvailableIndex() + "; read the present state");
-    }
-
-    /**
-     * Requires that a server has looked at the revision that the caller asks for.
-     *
-     * @param shown the revision of the answer
-     */
-    static void requireRevision(String what, long shown) {
-        if (shown == 0) {
-            throw new NotAppliedException(
-                    what + " was refused: the server has an older version than this client, and does"
-                            + " not know earlier revisions; update the servers of the cluster");
-        }
     }
 }

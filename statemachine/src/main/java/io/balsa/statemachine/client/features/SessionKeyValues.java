@@ -92,9 +92,6 @@ public final class SessionKeyValues implements KeyValues {
                     if (!answer.hasKeyState()) {
                         throw Wire.unexpected(what, answer.getAnswerCase());
                     }
-                    if (revision != 0) {
-                        KeyPages.requireRevision(what, answer.getKeyState().getShownRevision());
-                    }
                     return Wire.keyValue(key, answer.getKeyState());
                 });
     }

@@ -62,7 +62,6 @@ public final class SessionParticipant implements Participant {
                                 throw Wire.unexpected(what, answer.getAnswerCase());
                             }
                             KeyState state = answer.getKeyState();
-                            KeyPages.requireRevision(what, state.getShownRevision());
                             long since = state.getExists() ? state.getRevision() : state.getAbsentSince();
                             return new Observation(Wire.keyValue(key, state), since, state.getShownRevision());
                         }));

@@ -50,7 +50,7 @@ final class TransactionBuffer implements TransactionView {
     private volatile boolean isOutdated;
     /** Whether other keys may be older at the revision of the first read than a linearizable read of them would be. */
     private volatile boolean mayBeBehind;
-    /** Whether a server could not rule that out for a later read. Older servers never can. */
+    /** Whether a server could not rule that out for a later read. */
     private volatile boolean isUnconfirmed;
 
     private volatile boolean isOver;
@@ -183,7 +183,6 @@ final class TransactionBuffer implements TransactionView {
                     mayBeBehind |= index == 0 && answer.getKeyState().getHasPreparedParts();
                     markUnconfirmedIf(index != 0 && !answer.getIsSnapshotRead());
                     long shown = answer.getKeyState().getShownRevision();
-                    KeyPages.requireRevision(what, shown);
                     Optional<KeyValue> value = Wire.keyValue(key, answer.getKeyState());
                     seen.add(value.<Condition>map(found -> new Condition.KeyHasRevision(key, found.revision()))
                             .orElseGet(() -> new Condition.KeyExists(key, false)));
@@ -201,7 +200,6 @@ final class TransactionBuffer implements TransactionView {
         KeyRange range = KeyRange.of(prefix).withValues().atRevision(index);
         KeyPages pages = new KeyPages(engine, range, ReadConsistency.LINEARIZABLE);
         return (index == 0 ? pages : pages.asSnapshotRead()).all().thenApply(found -> {
-            KeyPages.requireRevision("list '" + prefix + "…'", pages.revision());
             // A list does not say whether there were such keys beyond it.
             mayBeBehind |= index == 0;
             markUnconfirmedIf(index != 0 && !pages.isConfirmed());

@@ -19,7 +19,6 @@ import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.PacedListener;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +30,10 @@ import java.util.function.Supplier;
  * Lists the keys of a range, calls the listener, and then reads the changes after the revision of the list.
  *
  * <p>Any server can answer, since the revision says exactly which changes are needed. So no change is missed or reported twice when a server
- * fails. A server of an older version knows no changes. Then this reads the list again and again, and tells it when it differs.
+ * fails.
  */
 public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
     private static final int MAX_EVENTS = 1000;
-
-    /** The pause between two lists of servers of an older version. */
-    private static final Duration LIST_PAUSE = Duration.ofSeconds(1);
 
     /** Of a listener that takes each call. */
     static final CompletableFuture<Void> HAS_ROOM = CompletableFuture.completedFuture(null);
@@ -49,11 +45,6 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
     private volatile long revision;
     /** Why the next list is needed. */
     private KeyChanges.Kind reason = KeyChanges.Kind.FIRST_STATE;
-    /** The last list that the listener has got, if there was no change after it. */
-    private Optional<ListSummary> told = Optional.empty();
-
-    /** Whether a listener that reads its own lists polls a server of an older version. */
-    private boolean isPauseDue;
 
     /** The number of events in the chunks so far of the entry after {@link #revision}. */
     private int chunkedEvents;
@@ -61,20 +52,6 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
     /** Their changes, since a listener gets those of one entry together; null without chunks. */
     private PartialList<List<KeyChange>> chunkedChanges;
 
-    /**
-     * Each write has a higher revision than all before, and each deletion leaves fewer keys. So two lists with the same summary are equal.
-     *
-     * @param lastRevision the highest one of all keys
-     */
-    private record ListSummary(int keys, long lastRevision) {
-        static ListSummary of(List<KeyInfo> keys) {
-            return new ListSummary(
-                    keys.size(),
-                    keys.stream().mapToLong(KeyInfo::revision).max().orElse(0));
-        }
-    }
-
-    /** @param revision 0 if a server of an older version has answered */
     private record Listed(List<KeyInfo> keys, long revision) {}
 
     /**
@@ -120,38 +97,16 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         } else if (revision > 0) {
             follow();
         } else if (listener instanceof PacedListener.OfKeys paced) {
-            letList(paced);
-        } else if (told.isPresent()) {
-            ask(afterPause().thenCompose(paused -> list(range.atRevision(0))), this::tellList);
+            askListener(() -> paced.list(reason), listed -> revision = listed);
         } else {
             // A watch that begins after an acknowledged write must have it in the list.
             ask(list(reason == KeyChanges.Kind.FIRST_STATE ? range : range.atRevision(0)), this::tellList);
         }
     }
 
-    private void letList(PacedListener.OfKeys paced) {
-        if (isPauseDue) {
-            isPauseDue = false;
-            ask(afterPause(), paused -> {});
-            return;
-        }
-        askListener(() -> paced.list(reason), listed -> {
-            revision = listed;
-            reason = KeyChanges.Kind.SERVER_TOO_OLD;
-            isPauseDue = listed == 0;
-        });
-    }
-
     @Override
     void beginAnew() {
         listAgain(KeyChanges.Kind.CLUSTER_RESTORED);
-    }
-
-    @Override
-    void unknownQuery() {
-        isPauseDue = true;
-        revision = 0;
-        dropChunks();
     }
 
     private void dropChunks() {
@@ -167,12 +122,6 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
                 paced.onProgress(index);
             }
         }
-    }
-
-    private CompletableFuture<Void> afterPause() {
-        CompletableFuture<Void> paused = new CompletableFuture<>();
-        engine().runtime().schedule(LIST_PAUSE.toNanos(), () -> paused.complete(null));
-        return paused;
     }
 
     /** @return empty if the cluster no longer has the revision of the range */
@@ -191,7 +140,6 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
 
     private void listAgain(KeyChanges.Kind why) {
         revision = 0;
-        told = Optional.empty();
         reason = why;
         dropChunks();
     }
@@ -202,21 +150,12 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
             return;
         }
         Listed list = answer.get();
-        ListSummary summary = ListSummary.of(list.keys());
-        if (!told.equals(Optional.of(summary))) {
-            List<KeyChange> all = list.keys().stream()
-                    .map(key -> new KeyChange(
-                            KeyChange.Kind.WRITTEN,
-                            key.key(),
-                            Optional.of(key.shown()),
-                            Optional.empty(),
-                            key.revision()))
-                    .toList();
-            listener.onChanges(new KeyChanges(reason, all, list.revision()));
-        }
-        told = Optional.of(summary);
+        List<KeyChange> all = list.keys().stream()
+                .map(key -> new KeyChange(
+                        KeyChange.Kind.WRITTEN, key.key(), Optional.of(key.shown()), Optional.empty(), key.revision()))
+                .toList();
+        listener.onChanges(new KeyChanges(reason, all, list.revision()));
         revision = list.revision();
-        reason = KeyChanges.Kind.SERVER_TOO_OLD;
     }
 
     private void follow() {
@@ -241,25 +180,17 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
             return;
         }
         KeyEvents events = answer.getKeyEvents();
-        if (events.getChunk().getOffset() != chunkedEvents) {
-            // The chunks began on another server than this older one.
-            listAgain(KeyChanges.Kind.SERVER_TOO_OLD);
-            askAnew();
-            return;
-        }
         List<KeyChange> changes = events.getEventsList().stream()
                 .filter(event -> range.contains(event.getKey()))
                 .map(Wire::keyChange)
                 .toList();
         if (events.hasChunk()) {
-            told = Optional.empty();
             if (!takeChunk(changes, events)) {
                 listAgain(KeyChanges.Kind.HISTORY_TOO_SHORT);
                 askAnew();
                 return;
             }
         } else if (!changes.isEmpty()) {
-            told = Optional.empty();
             listener.onChanges(new KeyChanges(KeyChanges.Kind.CHANGES, changes, events.getThroughRevision()));
         }
         revision = Math.max(revision, events.getThroughRevision());

@@ -109,8 +109,7 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
 
     private void tell(Answer answer) {
         ServiceEvents events = answer.getServiceEvents();
-        // An older server can't continue the chunks of another.
-        if (answer.hasCompacted() || events.getChunk().getOffset() != chunkedEvents) {
+        if (answer.hasCompacted()) {
             beginAnew();
             askAnew();
             return;

@@ -10,7 +10,6 @@ import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.ParkedQuery;
 import io.balsa.statemachine.client.wire.Failures;
-import io.balsa.statemachine.client.wire.OlderServerException;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Query;
@@ -41,7 +40,7 @@ import java.util.function.LongSupplier;
  *
  * <p>When the server has forgotten the query, {@code askNext} is called again, and asks from the present cursor. That happens after a broken
  * connection or a change of rights, and when the listener is too slow. So nothing is lost and nothing comes twice,
- * and few answers wait behind a slow listener. An older server forgets the query after each answer.
+ * and few answers wait behind a slow listener.
  */
 // After a failed continuation the query is sent again.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -107,9 +106,6 @@ abstract class WatchLoop implements Dependents.Dependent {
 
     /** Begins with the whole state again. Called when the cluster was set up again, so that earlier log indexes are invalid. */
     abstract void beginAnew();
-
-    /** Called when a server of an older version has refused the query. Then {@link #askNext} is called again. */
-    void unknownQuery() {}
 
     /** Called when the leader has confirmed that nothing has changed, with the age of this news. */
     void unchanged(Duration ago) {}
@@ -270,7 +266,6 @@ abstract class WatchLoop implements Dependents.Dependent {
             }
             isDenied = false;
             if (answer.hasProgress()) {
-                parked.acknowledge();
                 advance(answer.getProgress().getThroughIndex());
             } else {
                 taker.accept(answer);
@@ -417,9 +412,6 @@ abstract class WatchLoop implements Dependents.Dependent {
             RETRIES.log(what, cause);
         } else if (goesOn()) {
             LOG.debug("{} of session {}: {}", what, engine.id(), failure.getMessage());
-        }
-        if (cause instanceof OlderServerException) {
-            unknownQuery();
         }
         retryLater();
     }

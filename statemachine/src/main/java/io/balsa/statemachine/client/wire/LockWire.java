@@ -46,17 +46,14 @@ public final class LockWire {
                 .build();
     }
 
-    /** Takes the name of the lock from the caller, since older servers do not send it. */
     public static LockInfo info(String name, LockState state, String what) {
         if (!state.getHeld()) {
             return LockInfo.free(name);
         }
         long now = state.getNowMillis();
-        List<LockInfo.Holder> holders = state.getHoldersCount() == 0
-                ? List.of(onlyHolder(name, state))
-                : state.getHoldersList().stream()
-                        .map(holder -> holder(name, holder, now))
-                        .toList();
+        List<LockInfo.Holder> holders = state.getHoldersList().stream()
+                .map(holder -> holder(name, holder, now))
+                .toList();
         return new LockInfo(
                 name,
                 mode(state.getMode(), what),
@@ -69,18 +66,6 @@ public final class LockWire {
                         .toList(),
                 state.getWaiterCount(),
                 state.getVersion());
-    }
-
-    /** The holder in an answer of an older server, which knows only exclusive locks. */
-    private static LockInfo.Holder onlyHolder(String name, LockState state) {
-        return new LockInfo.Holder(
-                new LockId(name, state.getSession(), state.getHolder(), state.getToken()),
-                state.getClientName(),
-                state.getCount(),
-                0,
-                between(state.getGrantedMillis(), state.getNowMillis()),
-                between(state.getNowMillis(), state.getDeadlineMillis()),
-                "");
     }
 
     private static LockInfo.Holder holder(String name, LockHolder holder, long nowMillis) {

@@ -74,7 +74,7 @@ public enum ExitCode {
             return Optional.of(USAGE);
         } else if (e instanceof AccessDeniedException) {
             return Optional.of(DENIED);
-        } else if (e instanceof SeveralClustersException) {
+        } else if (e instanceof SeveralClustersException || e.getCause() instanceof SeveralClustersException) {
             return Optional.of(SEVERAL_CLUSTERS);
         } else if (e instanceof NotAppliedException) {
             return Optional.of(NOT_APPLIED);

@@ -3,6 +3,7 @@ package io.balsa.statemachine.client;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ClientMachines;
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.engine.Dispatcher;
@@ -98,7 +99,9 @@ public final class SessionConnector {
                 cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
             } catch (SeveralClustersException conflict) {
                 closeClient.run();
-                throw conflict;
+                NotAppliedException failure = new NotAppliedException(conflict.getMessage());
+                failure.initCause(conflict);
+                throw failure;
             }
         }
         ClientSession session = opening.open(client, closeClient, options, new SessionThreads(machine, client, timer));

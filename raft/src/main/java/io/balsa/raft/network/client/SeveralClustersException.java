@@ -1,12 +1,10 @@
 package io.balsa.raft.network.client;
 
-import io.balsa.raft.client.NotAppliedException;
-
 /**
  * A new client without a cluster ID has found several clusters with a leader at its addresses, and has sent nothing to
  * any of them.
  */
-public final class SeveralClustersException extends NotAppliedException {
+public final class SeveralClustersException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     SeveralClustersException(String message) {

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After a signal, {@code lock run} holds its lock until the processes that the command had have exited. */
+/** After a signal, {@code lock run} holds its lock until the processes of its job have exited. */
 class LockRunStopIT {
     /** A program that cleans up after a signal, until the test creates the file {@code clean}. */
     private static final String WORKER =
@@ -152,6 +153,68 @@ class LockRunStopIT {
         }
     }
 
+    /** Bash handles SIGTERM for the sake of its EXIT trap, and then leaves its current step behind. */
+    @Test
+    void aStepThatAScriptWithAnExitTrapLeavesBehindGetsTheSignal() throws IOException {
+        Files.writeString(
+                directory.resolve("steps.sh"),
+                "trap : EXIT; echo up; until [ -e go ]; do sleep 0.05; done; sh worker.sh; :");
+        String job = "trap ': >go; until [ -e end ]; do sleep 0.05; done; exit' TERM; bash steps.sh & wait";
+        try (JarProcess holder = lockRun(job)) {
+            holder.awaitLine("up"::equals);
+            holder.signal("TERM");
+            awaitWorker(holder);
+            Files.createFile(directory.resolve("end"));
+            awaitCleaning(holder);
+            finishCleaning(holder);
+            assertThat(log()).containsExactly("cleaning after TERM", "done");
+        }
+    }
+
+    @Test
+    void aCommandWhoseMainThreadHasExitedGetsTheSignal() throws IOException {
+        Host.requireCommand("python3");
+        Files.writeString(
+                directory.resolve("threads.py"),
+                """
+                import ctypes, os, threading, time
+                def work():
+                    while ") Z " not in open("/proc/self/stat").read():
+                        time.sleep(0.01)
+                    print(f"worker={os.getpid()}", flush=True)
+                    time.sleep(600)
+                threading.Thread(target=work).start()
+                ctypes.CDLL(None).pthread_exit(None)
+                """);
+        try (JarProcess holder = lockRun("exec python3 threads.py")) {
+            awaitWorker(holder);
+            assertThat(holder.terminate().exitCode()).isEqualTo(143);
+            assertThat(isHeld()).isFalse();
+        }
+    }
+
+    /** A scan reads at least one file per process. */
+    @Test
+    void anIdleJobCausesNoScans() throws IOException {
+        assumeTrue(Files.exists(Path.of("/proc/self/io")), "the kernel does not count a process's reads");
+        String job = "for each in $(seq 300); do sleep 600 & done; echo worker=$$; wait";
+        try (JarProcess holder = lockRun(job)) {
+            awaitWorker(holder);
+            awaitRenewal();
+            long before = readCalls(holder);
+            awaitRenewal();
+            assertThat(readCalls(holder) - before).isLessThan(1_000);
+        }
+    }
+
+    private static long readCalls(JarProcess process) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + process.pid() + "/io")).stream()
+                .filter(line -> line.startsWith("syscr: "))
+                .mapToLong(line -> Long.parseLong(line.substring("syscr: ".length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void aProgramThatACleanupStartsGetsNoSignal() throws IOException {
         Files.writeString(
@@ -189,9 +252,6 @@ class LockRunStopIT {
         try (JarProcess holder = lockRun("trap 'exit 9' TERM INT; sh worker.sh & wait")) {
             ProcessHandle worker = awaitWorker(holder);
             ProcessHandle shell = worker.parent().orElseThrow();
-            // Balsa scans the processes several times from one renewal to the next.
-            awaitRenewal();
-            awaitRenewal();
             holder.signal("STOP");
             Host.run(List.of("sh", "-c", "kill -s " + signal + " " + shell.pid() + " " + worker.pid()));
             await().until(() -> !worker.parent().equals(Optional.of(shell)));

@@ -3,103 +3,150 @@ package io.balsa.server.command;
 import io.balsa.raft.files.PlatformFiles;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A command that uses the input and output of this process, and can be ended together with its descendants. */
-final class ChildProcess {
+/**
+ * A command that uses the input and output of this process, and the signals that stop its {@linkplain JobProcesses
+ * job}.
+ *
+ * <p>A forwarded signal goes to the command alone, which may handle it and go on. Once the command has exited, each
+ * survivor gets one signal, since a second would abort the cleanup of many programs. A process that started after the
+ * signal may be part of its parent's cleanup, so it gets its signal only when that parent has exited.
+ */
+final class ChildProcess implements AutoCloseable {
     private static final long POLL_MILLIS = 20;
-    private static final long POLLS_BEFORE_NOTE = 2_000 / POLL_MILLIS;
-    private static final long SIGNAL_POLLS = 500 / POLL_MILLIS;
-    private static final long SCAN_MILLIS = 500;
+    private static final Duration SEARCH_INTERVAL = Duration.ofMillis(500);
+    private static final Duration NOTE_DELAY = Duration.ofSeconds(2);
+    private static final Duration GROUP_SIGNAL_DELAY = Duration.ofMillis(500);
+    private static final Signals.Signal TERM = new Signals.Signal("TERM", 15);
+
+    /** The exit codes of a command that was stopped by SIGHUP, SIGINT, SIGKILL or SIGTERM. */
+    private static final Set<Integer> STOPPED_CODES = Set.of(129, 130, 137, 143);
 
     private final Process process;
+    private final JobProcesses job;
 
-    /**
-     * The descendants at the last scan. A signal to the whole process group, as from Ctrl-C or systemd, may end the
-     * command before {@link #forward} runs, and then the system no longer knows them as its descendants.
-     */
-    private volatile List<ProcessHandle> lastSeen = List.of();
+    /** The last request to stop; null before the first. Guarded by this. */
+    private Stop stop;
 
-    /** The processes that the command had when it was told to stop; empty until then. Guarded by this. */
-    private final Set<ProcessHandle> stopping = new LinkedHashSet<>();
+    /** Whether {@link #terminate} has begun, after which survivors get no other signal. Guarded by this. */
+    private boolean isTerminating;
 
-    /** Those of them that it had at the last signal. Later ones may be their cleanup, and get none. Guarded by this. */
-    private List<ProcessHandle> addressed = List.of();
+    /** Whether the job is over, so that its remaining processes are daemons. Guarded by this. */
+    private boolean isDetached;
 
-    /** The forwarded signal that the survivors of the command have not got yet, or null. Guarded by this. */
-    private Signals.Signal forSurvivors;
+    /** One request to stop, and which processes have yet to get it. */
+    private static final class Stop {
+        final Signals.Signal signal;
 
-    /**
-     * Whether that signal ended the command before it was forwarded, so that it was sent to all processes. A second one
-     * would abort the cleanup of many programs. Guarded by this.
-     */
-    private boolean hasReachedAll;
+        /** Whether the survivors may have the signal already, from the command or from systemd. */
+        final boolean mayHaveSignal;
 
-    /** Whether the survivors may have that signal already, from the command or from systemd. Guarded by this. */
-    private boolean mayHaveSignal;
+        /** The processes that get the signal after the command's exit, even if their parents live. */
+        final Set<ProcessHandle> addressed = new HashSet<>();
 
-    private ChildProcess(Process process) {
+        final Set<ProcessHandle> signalled = new HashSet<>();
+
+        /** When each of the other processes was first seen without its parent. */
+        final Map<ProcessHandle, Long> orphanedNanos = new HashMap<>();
+
+        /** Whether no survivor can have begun a cleanup yet, so that the next search addresses all. */
+        boolean addressesAll;
+
+        Stop(Signals.Signal signal, boolean mayHaveSignal) {
+            this.signal = signal;
+            this.mayHaveSignal = mayHaveSignal;
+        }
+    }
+
+    private ChildProcess(Process process, JobProcesses job) {
         this.process = process;
+        this.job = job;
     }
 
     /**
      * Starts a command.
      *
      * @param environment added to this process's own
+     * @param job which has no process yet
      * @throws CommandFailure if it can't be started
      */
-    static ChildProcess start(List<String> command, Map<String, String> environment) {
-        ProcessBuilder builder = EncodedCommand.of(command, environment).inheritIO();
+    static ChildProcess start(List<String> command, Map<String, String> environment, JobProcesses job) {
+        Map<String, String> marked = new HashMap<>(environment);
+        marked.putAll(job.environment());
         try {
-            return new ChildProcess(builder.start());
+            Process process = EncodedCommand.of(command, marked).inheritIO().start();
+            job.setCommand(process.toHandle());
+            return new ChildProcess(process, job);
         } catch (IOException e) {
+            job.detach();
             String program = command.get(0);
-            boolean found = program.contains("/") && Files.exists(Path.of(program));
-            // The message ends like: error=2, No such file or directory
-            boolean missing = String.valueOf(e.getMessage()).contains("error=2,");
-            throw missing && !found
-                    ? new CommandFailure(ExitCode.COMMAND_NOT_FOUND, "there is no command '" + program + "'", e)
-                    : new CommandFailure(
-                            ExitCode.CANNOT_EXECUTE, "'" + program + "' cannot be started: " + reason(e), e);
+            throw exists(program)
+                    ? new CommandFailure(
+                            ExitCode.CANNOT_EXECUTE, "'" + program + "' cannot be started: " + reason(e), e)
+                    : new CommandFailure(ExitCode.COMMAND_NOT_FOUND, "there is no command '" + program + "'", e);
         }
     }
 
+    /** Looks where the system does, since only the exception's text has the cause, and that differs between JDKs. */
+    private static boolean exists(String program) {
+        String file =
+                PlatformFiles.IS_WINDOWS && !new File(program).getName().contains(".") ? program + ".exe" : program;
+        if (file.contains("/") || file.contains(File.separator)) {
+            return new File(file).exists();
+        }
+        String path = Objects.requireNonNullElse(System.getenv("PATH"), ":/bin:/usr/bin");
+        return Stream.of(((PlatformFiles.IS_WINDOWS ? ".;" : "") + path).split(File.pathSeparator, -1))
+                .anyMatch(directory -> new File(directory.isEmpty() ? "." : directory, file).isFile());
+    }
+
+    /** The system's words from "error=13, Permission denied" or, on JDK 25, "error: 13 (Permission denied)". */
     private static String reason(IOException e) {
-        return String.valueOf(e.getMessage()).replaceFirst("^.*error=\\d+, ", "");
+        return String.valueOf(e.getMessage())
+                .replaceFirst("^.*error=\\d+, ", "")
+                .replaceFirst("^.*error: \\d+ \\((.*)\\)\\s*$", "$1");
     }
 
     long pid() {
         return process.pid();
     }
 
-    /** Passes a signal on to the command. Its descendants get it only if they outlive the command. */
+    /** Passes a signal on to the command. The job's other processes get it only if they outlive the command. */
     synchronized void forward(Signals.Signal signal) {
-        boolean isFirst = stopping.isEmpty();
-        stopping.addAll(tree());
-        stopping.addAll(lastSeen);
-        addressed = List.copyOf(stopping);
-        List<ProcessHandle> command = running(List.of(process.toHandle()));
-        forSurvivors = signal;
-        hasReachedAll = isFirst && command.isEmpty();
-        mayHaveSignal = (hasReachedAll && signal.name().equals("TERM"))
-                || command.stream().anyMatch(each -> ProcessStates.handles(each, signal.name()));
-        send(signal, command);
-        notifyAll();
+        if (isDetached) {
+            return;
+        }
+        List<ProcessHandle> all = job.find();
+        List<ProcessHandle> command = JobProcesses.running(List.of(process.toHandle()));
+        if (stop == null && command.isEmpty()) {
+            // The signal stopped the command before it was forwarded, so it was sent to the whole group.
+            stop = new Stop(signal, signal.equals(TERM));
+            for (ProcessHandle each : all) {
+                if (needsTerm(each, signal)) {
+                    stop.addressed.add(each);
+                } else if (ProcessStates.handles(each, signal.name())) {
+                    stop.signalled.add(each);
+                }
+            }
+        } else {
+            stop = new Stop(signal, command.stream().anyMatch(each -> ProcessStates.handles(each, signal.name())));
+            stop.addressed.addAll(all);
+            stop.addressesAll = !stop.mayHaveSignal;
+            send(signal, command);
+        }
     }
 
     private static void send(Signals.Signal signal, List<ProcessHandle> processes) {
@@ -135,18 +182,17 @@ final class ChildProcess {
 
     /** Waits for the command. Returns its exit code, or 128 plus the number of the signal that ended it. */
     int await() throws InterruptedException {
-        while (!process.waitFor(SCAN_MILLIS, TimeUnit.MILLISECONDS)) {
-            List<ProcessHandle> seen = process.descendants().toList();
-            if (process.isAlive()) {
-                lastSeen = seen;
-            }
+        // A signal to the whole group may stop the command first, and then only an earlier search knows its
+        // descendants.
+        while (!job.findsOrphans() && !process.waitFor(SEARCH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            job.find();
         }
-        return process.exitValue();
+        return process.waitFor();
     }
 
     /**
-     * After the command has exited, waits for the processes that it had when it was told to stop, and passes the signal
-     * on to them. Like the command, they may take any time. If it was never told to stop, its processes are left alone.
+     * After the command has exited, signals the job's other processes and waits for them. Like the command, they may
+     * take any time. If the job was never told to stop, they are left alone.
      *
      * @param grace how long they get no signal from here if they may have one already
      * @param isCancelled ends the wait
@@ -154,118 +200,136 @@ final class ChildProcess {
      */
     void awaitSurvivors(Duration grace, BooleanSupplier isCancelled, Consumer<String> onDelay)
             throws InterruptedException {
-        awaitSignalOfGroup();
+        // A signal to the whole group may stop the command before this JVM has handled its own copy.
+        awaitExit(job.find(), GROUP_SIGNAL_DELAY, this::isToldToStop);
         long beganNanos = System.nanoTime();
-        for (long polls = 0; !isCancelled.getAsBoolean(); polls++) {
-            List<ProcessHandle> survivors = signalSurvivors(
-                    Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(grace) >= 0);
+        boolean isNoted = false;
+        while (!isCancelled.getAsBoolean()) {
+            List<ProcessHandle> survivors = signalSurvivors(beganNanos, grace);
             if (survivors.isEmpty()) {
                 return;
             }
-            if (polls == POLLS_BEFORE_NOTE) {
+            if (!isNoted && hasPassed(beganNanos, NOTE_DELAY)) {
+                isNoted = true;
                 onDelay.accept(ids(survivors));
             }
+            awaitExit(survivors, SEARCH_INTERVAL, isCancelled);
+        }
+    }
+
+    private synchronized boolean isToldToStop() {
+        return stop != null || isTerminating;
+    }
+
+    /** Sends the signals that are due, and returns the processes to wait for. If there are none, the job is over. */
+    private synchronized List<ProcessHandle> signalSurvivors(long exitNanos, Duration grace) {
+        boolean isStopped = isToldToStop() || STOPPED_CODES.contains(process.exitValue());
+        List<ProcessHandle> survivors = isStopped ? job.find() : List.of();
+        if (survivors.isEmpty()) {
+            isDetached = true;
+            job.detach();
+        } else if (!isTerminating) {
+            if (stop == null) {
+                stop = new Stop(TERM, true);
+                stop.addressed.addAll(survivors);
+            }
+            signalAddressed(survivors, hasPassed(exitNanos, grace));
+            signalOrphans(survivors, grace);
+        }
+        return survivors;
+    }
+
+    private synchronized void signalAddressed(List<ProcessHandle> survivors, boolean isGraceOver) {
+        if (stop.addressesAll) {
+            stop.addressesAll = false;
+            stop.addressed.addAll(survivors);
+        }
+        if (isGraceOver || !stop.mayHaveSignal) {
+            Signals.Signal signal = stop.signal;
+            Map<Boolean, List<ProcessHandle>> byNeed = survivors.stream()
+                    .filter(stop.addressed::contains)
+                    .filter(stop.signalled::add)
+                    .collect(Collectors.partitioningBy(each -> needsTerm(each, signal)));
+            send(TERM, byNeed.get(true));
+            send(signal, byNeed.get(false));
+        }
+    }
+
+    /** An orphan gets the grace period too, since its parent may have signalled it, or left a cleanup to it. */
+    private synchronized void signalOrphans(List<ProcessHandle> survivors, Duration grace) {
+        for (ProcessHandle each : survivors) {
+            if (!stop.addressed.contains(each)
+                    && each.parent().filter(survivors::contains).isEmpty()
+                    && hasPassed(stop.orphanedNanos.computeIfAbsent(each, orphan -> System.nanoTime()), grace)
+                    && stop.signalled.add(each)) {
+                each.destroy();
+            }
+        }
+    }
+
+    /**
+     * Whether a forwarded signal would never stop a survivor. A shell starts its background jobs with SIGINT ignored,
+     * and neither Ctrl-C nor a signal to this process group reaches another group.
+     */
+    private static boolean needsTerm(ProcessHandle survivor, Signals.Signal signal) {
+        return ProcessStates.isInAnotherGroup(survivor)
+                || (signal.name().equals("INT") && ProcessStates.mayIgnoreInterrupt(survivor));
+    }
+
+    /**
+     * Sends SIGTERM to all processes of the job, and SIGKILL to those that outlast the grace period. Returns when they
+     * have exited.
+     *
+     * @param isOverdue cuts the grace period short
+     */
+    void terminate(Duration grace, BooleanSupplier isOverdue) {
+        List<ProcessHandle> remaining;
+        synchronized (this) {
+            if (isDetached) {
+                return;
+            }
+            remaining = job.find();
+            if (!isTerminating) {
+                isTerminating = true;
+                send(TERM, remaining);
+            }
+        }
+        long beganNanos = System.nanoTime();
+        BooleanSupplier mustKill = () -> hasPassed(beganNanos, grace) || isOverdue.getAsBoolean();
+        try {
+            while (!remaining.isEmpty()) {
+                awaitExit(remaining, SEARCH_INTERVAL, mustKill);
+                if (mustKill.getAsBoolean()) {
+                    break;
+                }
+                remaining = job.find();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        job.kill();
+    }
+
+    /** Kills the job, unless {@link #awaitSurvivors} has found it to be over. */
+    @Override
+    public synchronized void close() {
+        if (!isDetached) {
+            job.kill();
+        }
+    }
+
+    /** It polls, since onExit needs a thread for each process, and the command may have left none. */
+    private static void awaitExit(List<ProcessHandle> processes, Duration timeout, BooleanSupplier isCancelled)
+            throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        while (!isCancelled.getAsBoolean()
+                && !hasPassed(beganNanos, timeout)
+                && processes.stream().anyMatch(JobProcesses::isRunning)) {
             Thread.sleep(POLL_MILLIS);
         }
     }
 
-    /** A signal to the whole process group may end the command before this JVM has handled its own copy. */
-    private synchronized void awaitSignalOfGroup() throws InterruptedException {
-        for (long polls = 0;
-                polls < SIGNAL_POLLS && stopping.isEmpty() && !running(lastSeen).isEmpty();
-                polls++) {
-            wait(POLL_MILLIS);
-        }
-    }
-
-    /** Returns the processes that were told to stop and still run. They get each forwarded signal once. */
-    private synchronized List<ProcessHandle> signalSurvivors(boolean isGraceOver) {
-        if (forSurvivors != null && (isGraceOver || !mayHaveSignal)) {
-            stopping.addAll(tree());
-            Map<Boolean, List<ProcessHandle>> byNeed =
-                    running(withLaterSteps(addressed)).stream().collect(Collectors.partitioningBy(this::needsTerm));
-            byNeed.get(true).forEach(ProcessHandle::destroy);
-            if (!hasReachedAll) {
-                send(forSurvivors, byNeed.get(false));
-            }
-            forSurvivors = null;
-        }
-        return running(stopping);
-    }
-
-    /** Adds the children of the processes without a handler, which run no cleanup and would leave them behind. */
-    private static Set<ProcessHandle> withLaterSteps(List<ProcessHandle> processes) {
-        Set<ProcessHandle> all = new LinkedHashSet<>(processes);
-        Queue<ProcessHandle> unvisited = new ArrayDeque<>(all);
-        for (ProcessHandle next = unvisited.poll(); next != null; next = unvisited.poll()) {
-            if (next.isAlive() && !ProcessStates.handles(next, "TERM")) {
-                next.children().filter(all::add).forEach(unvisited::add);
-            }
-        }
-        return all;
-    }
-
-    /**
-     * Whether the forwarded signal would never stop a survivor. A shell starts its background jobs with SIGINT ignored,
-     * and neither Ctrl-C nor a signal to this process group reaches another group.
-     */
-    private synchronized boolean needsTerm(ProcessHandle survivor) {
-        return ProcessStates.isInAnotherGroup(survivor)
-                || (forSurvivors.name().equals("INT") && ProcessStates.mayIgnoreInterrupt(survivor));
-    }
-
-    /**
-     * Ends the command and its descendants with SIGTERM, and with SIGKILL those that are still there later. Returns when this is
-     * done. A descendant whose parent exited before any signal is not found. A process group would include it, but
-     * would take the terminal away from all of them.
-     */
-    void endTree(Duration grace) {
-        List<ProcessHandle> tree = stopTree();
-        tree.forEach(ProcessHandle::destroy);
-        long beganNanos = System.nanoTime();
-        try {
-            // It polls, since onExit needs a thread for each process, and the command may have left none.
-            while (!running(tree).isEmpty()) {
-                if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(grace) >= 0) {
-                    killForcibly();
-                    return;
-                }
-                Thread.sleep(POLL_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            killForcibly();
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void killForcibly() {
-        // Includes processes that were started in the meantime.
-        stopTree().forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private synchronized List<ProcessHandle> stopTree() {
-        stopping.addAll(tree());
-        return List.copyOf(stopping);
-    }
-
-    /** The command and the processes that were told to stop, each before its current descendants. */
-    private synchronized Set<ProcessHandle> tree() {
-        List<ProcessHandle> roots = new ArrayList<>(List.of(process.toHandle()));
-        roots.addAll(running(stopping));
-        Set<ProcessHandle> tree = new LinkedHashSet<>();
-        for (ProcessHandle root : roots) {
-            // The id of a process that has exited may belong to another one by now.
-            if (tree.add(root) && root.isAlive()) {
-                root.descendants().forEach(tree::add);
-            }
-        }
-        return tree;
-    }
-
-    /** Java counts a zombie as alive, and the first process of a container may never reap it. */
-    private static List<ProcessHandle> running(Collection<ProcessHandle> processes) {
-        return processes.stream()
-                .filter(each -> each.isAlive() && !ProcessStates.isZombie(each.pid()))
-                .toList();
+    private static boolean hasPassed(long beganNanos, Duration time) {
+        return Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(time) >= 0;
     }
 }

@@ -16,31 +16,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lock run}: runs a command while it holds a lock, and ends the command if the lock is lost. */
+/** {@code lock run}: runs a command while it holds a lock, and stops its job before the lock can be granted again. */
 @Command(
         name = "run",
         aliases = "exec",
         description = {
             "Run a command while holding a lock.",
-            "The lock is renewed until the command exits. The command gets the fencing token in "
-                    + "BALSA_LOCK_TOKEN; pass it to the protected resource, which should reject a token lower than "
-                    + "one it has seen. That also protects against a paused process, or one that outlives a balsa "
-                    + "killed by SIGKILL.",
-            "If the lock is lost, the command and its descendants get SIGTERM, then SIGKILL after --kill-after.",
-            "SIGINT and SIGTERM are forwarded to the command and, once it exits, to the descendants that it had "
-                    + "(SIGTERM if they ignore SIGINT or left the process group). If the command handles the signal, "
-                    + "they get it only after --kill-after. The lock is held until all have "
-                    + "exited, but a signal to the whole group can miss one that is under 500 ms old. Daemons that "
-                    + "detached earlier, or remain after a normal exit, keep running.",
+            "The lock is renewed while the job runs: the command and the processes that it starts. A job that is "
+                    + "told to stop, loses its lock or loses its balsa has ended before the lock can be granted again. "
+                    + "Daemons that remain after a normal exit keep running.",
+            "SIGINT and SIGTERM go to the command and, once it exits, to the rest of the job. After SIGHUP, or if the "
+                    + "lock can't be renewed, the job gets SIGTERM, then SIGKILL.",
+            "Only fencing covers a frozen host or balsa, a forced release, a job under sudo or in a container, an "
+                    + "orphan that has cleared its environment (on macOS and Windows, any orphan), and a killed balsa "
+                    + "on Windows. So pass BALSA_LOCK_TOKEN to the protected resource, which should reject a "
+                    + "token lower than one it has seen.",
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
         })
 final class LockRunCommand extends ClusterCommand {
     private static final Log LOG = Log.of(LockRunCommand.class);
+    private static final long MAX_WATCH_MILLIS = 1_000;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Lock name.")
     private String name;
@@ -56,8 +61,9 @@ final class LockRunCommand extends ClusterCommand {
             names = "--kill-after",
             paramLabel = "DURATION",
             defaultValue = "2s",
-            description = "Grace period before SIGKILL when the lock is lost, and before descendants get a signal. "
-                    + "Default: ${DEFAULT-VALUE}.")
+            description = "Time to clean up between SIGTERM and SIGKILL; at most a third of the TTL if the lock "
+                    + "can't be renewed. Also how long the rest of the job gets no signal after the command has "
+                    + "handled one. Default: ${DEFAULT-VALUE}.")
     private Duration killAfter;
 
     @Option(
@@ -74,12 +80,11 @@ final class LockRunCommand extends ClusterCommand {
     // Guarded by this: after a signal, the command must not start.
     private Optional<ChildProcess> child = Optional.empty();
 
-    /** Completed with the running command when the lock is lost, or with nothing when there is none to end any more. */
-    private final CompletableFuture<Optional<ChildProcess>> toEnd = new CompletableFuture<>();
+    /** Completed with true when the lock is lost or about to expire, or with false when the job is over first. */
+    private final CompletableFuture<Boolean> isLost = new CompletableFuture<>();
 
-    /** Starts before the command, which may use up all processes that the system allows. */
-    private final Thread ending =
-            DaemonThreads.create("balsa-lock-run-end", () -> toEnd.join().ifPresent(this::end));
+    /** Opens when the lock has been released, or that has failed. */
+    private final CountDownLatch finished = new CountDownLatch(1);
 
     @SuppressWarnings("try") // the resources are only used by being open
     @Override
@@ -91,6 +96,8 @@ final class LockRunCommand extends ClusterCommand {
             return lease.isPresent() ? runUnder(lease.get(), wait) : notRun(wait);
         } catch (RequestException e) {
             return wait.end().map(Signals.Signal::exitCode).orElseThrow(() -> e);
+        } finally {
+            finished.countDown();
         }
     }
 
@@ -112,23 +119,102 @@ final class LockRunCommand extends ClusterCommand {
     }
 
     private int runUnder(LockLease lease, StoppableWait wait) throws InterruptedException {
+        StopSchedule schedule = StopSchedule.of(ttl, killAfter);
+        // It starts before the command, which may use up all processes that the system allows.
+        Thread watcher = DaemonThreads.create("balsa-lock-run-watch", () -> stopBeforeExpiry(lease, schedule));
         try (lease) {
-            ending.start();
-            Optional<ChildProcess> started = start(lease, wait);
+            // A late grant may have so little time left that the job would be stopped at once.
+            if (lease.remaining().compareTo(ttl.dividedBy(2)) < 0 && !lease.renew(ttl)) {
+                output.note("lock '" + name + "' was lost before the command started");
+                return ExitCode.LOCK_LOST.code();
+            }
+            lease.onLost(Urgent.task(() -> isLost.complete(true)));
+            Optional<ChildProcess> started = start(lease, wait, watcher);
             if (started.isEmpty()) {
                 return notRun(wait);
             }
-            Thread hook = new Thread(() -> started.get().endTree(killAfter), "balsa-lock-run-hook");
-            Runtime.getRuntime().addShutdownHook(hook);
-            lease.onLost(Urgent.task(() -> toEnd.complete(started)));
-            Orphans.reapIfFirstProcess(started.get().pid(), output);
-            int exitCode = started.get().await();
-            started.get().awaitSurvivors(killAfter, toEnd::isDone, this::tellOfSurvivors);
-            removeUnlessShuttingDown(hook);
-            return isHeldToTheEnd(lease) ? exitCode : lost();
+            int exitCode;
+            try (ChildProcess running = started.get()) {
+                exitCode = await(running, () -> expiresWithin(lease, schedule.killLead()));
+                if (!isLost.complete(false)) {
+                    watcher.join();
+                    Log.queue().flush();
+                    return ExitCode.LOCK_LOST.code();
+                }
+            }
+            if (!isHeldToTheEnd(lease)) {
+                output.note("lock '" + name + "' was lost before the command ended");
+                return ExitCode.LOCK_LOST.code();
+            }
+            return exitCode;
         } finally {
-            toEnd.complete(Optional.empty());
+            isLost.complete(false);
         }
+    }
+
+    private int await(ChildProcess running, BooleanSupplier isOverdue) throws InterruptedException {
+        Thread hook = new Thread(() -> stopAtShutdown(running, isOverdue), "balsa-lock-run-hook");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            Orphans.reapIfFirstProcess(running.pid(), output);
+            int exitCode = running.await();
+            running.awaitSurvivors(killAfter, isLost::isDone, this::tellOfSurvivors);
+            return exitCode;
+        } finally {
+            removeUnlessShuttingDown(hook);
+        }
+    }
+
+    /** After SIGHUP, the JVM halts when this returns. */
+    private void stopAtShutdown(ChildProcess running, BooleanSupplier isOverdue) {
+        running.terminate(killAfter, isOverdue);
+        try {
+            if (!finished.await(cluster.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.debug("lock '{}' is left to expire", name);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void stopBeforeExpiry(LockLease lease, StopSchedule schedule) {
+        while (!isLost.isDone()) {
+            Duration untilTerm = lease.remaining().minus(schedule.termLead());
+            if (untilTerm.isNegative()) {
+                isLost.complete(true);
+            } else {
+                awaitLoss(untilTerm);
+            }
+        }
+        if (isLost.join()) {
+            child().ifPresent(running -> stop(running, lease, schedule));
+        }
+    }
+
+    private void awaitLoss(Duration timeout) {
+        try {
+            // The lease counts the time for which the machine was suspended, and this wait does not.
+            isLost.get(Math.min(timeout.toMillis() + 1, MAX_WATCH_MILLIS), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException stillHeld) {
+            // The caller checks the lease again.
+        } catch (InterruptedException | ExecutionException e) {
+            isLost.complete(true);
+        }
+    }
+
+    private void stop(ChildProcess running, LockLease lease, StopSchedule schedule) {
+        boolean isHeld = lease.isValid();
+        String note =
+                "lock '" + name + (isHeld ? "' could not be renewed in time" : "' was lost") + "; ending the command";
+        // Queued, since the command must stop even if standard error blocks.
+        Log.queue().offer(() -> output.note(note), 0);
+        // A forced release leaves no expiry to beat, so the job keeps its time to clean up.
+        boolean isRevoked = !isHeld && lease.renewed().compareTo(ttl.minus(ttl.dividedBy(3))) < 0;
+        running.terminate(killAfter, () -> !isRevoked && expiresWithin(lease, schedule.killLead()));
+    }
+
+    private static boolean expiresWithin(LockLease lease, Duration time) {
+        return lease.remaining().compareTo(time) <= 0;
     }
 
     private void tellOfSurvivors(String ids) {
@@ -146,12 +232,23 @@ final class LockRunCommand extends ClusterCommand {
         }
     }
 
-    private synchronized Optional<ChildProcess> start(LockLease lease, StoppableWait wait) {
+    private synchronized Optional<ChildProcess> start(LockLease lease, StoppableWait wait, Thread watcher) {
         if (wait.end().isEmpty()) {
+            watcher.start();
             Map<String, String> environment =
                     Map.of("BALSA_LOCK_NAME", name, "BALSA_LOCK_TOKEN", Long.toString(lease.token()));
-            child = Optional.of(ChildProcess.start(command, environment));
+            JobProcesses job = new JobProcesses(ProcessStates.hasProc(), this::tellOfMissingGuard);
+            child = Optional.of(ChildProcess.start(command, environment, job));
         }
+        return child;
+    }
+
+    private void tellOfMissingGuard(String reason) {
+        String note = "if balsa is killed, the command will run on without its lock: " + reason;
+        Log.queue().offer(() -> output.note(note), 0);
+    }
+
+    private synchronized Optional<ChildProcess> child() {
         return child;
     }
 
@@ -159,25 +256,9 @@ final class LockRunCommand extends ClusterCommand {
         child.ifPresentOrElse(running -> running.forward(signal), () -> wait.stop(signal));
     }
 
-    private void end(ChildProcess running) {
-        // Queued, since the command must stop even if standard error blocks.
-        Log.queue().offer(() -> output.note("lock '" + name + "' was lost; ending the command"), 0);
-        running.endTree(killAfter);
-    }
-
-    private int lost() throws InterruptedException {
-        if (toEnd.complete(Optional.empty())) {
-            output.note("lock '" + name + "' was lost before the command ended");
-        } else {
-            ending.join();
-            Log.queue().flush();
-        }
-        return ExitCode.LOCK_LOST.code();
-    }
-
     /** If this process was paused, the command may end before the loss of the lock is known here. */
     private boolean isHeldToTheEnd(LockLease lease) {
-        if (toEnd.isDone() || !lease.isValid()) {
+        if (!lease.isValid()) {
             return false;
         }
         try {

@@ -2,22 +2,85 @@ package io.balsa.server.command;
 
 import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What Linux tells about a process, and {@link ProcessHandle} does not. */
 final class ProcessStates {
     private static final int SIGINT = 2;
     private static final int SIGTERM = 15;
+    private static final Path PROC = Path.of("/proc");
+
+    /**
+     * A process's line in {@code /proc/PID/stat}.
+     *
+     * @param startTicks when it started, in clock ticks since the boot
+     */
+    record Stat(long pid, long parent, boolean hasMainThreadExited, int threads, long startTicks) {}
 
     private ProcessStates() {}
 
-    /** Whether a process has exited, and waits to be reaped. */
+    /** Whether {@code /proc} describes the processes, by the IDs that this process uses for them. */
+    static boolean hasProc() {
+        return stat("self")
+                .filter(self -> self.pid() == ProcessHandle.current().pid())
+                .isPresent();
+    }
+
+    /** Whether {@code /proc} has the IDs of another PID namespace, which name other processes here. */
+    static boolean isProcForeign() {
+        return stat("self").isPresent() && !hasProc();
+    }
+
+    /** Empty if the process is gone, or the system does not tell. */
+    static Optional<Stat> stat(long pid) {
+        return stat(Long.toString(pid));
+    }
+
+    private static Optional<Stat> stat(String process) {
+        // The second field is the program's name in parentheses, which may have any bytes. See proc_pid_stat(5).
+        return read(PROC.resolve(process).resolve("stat"))
+                .filter(line -> line.contains(") "))
+                .map(line -> {
+                    String[] fields = line.substring(line.lastIndexOf(") ") + 2).split(" ", -1);
+                    return new Stat(
+                            Long.parseLong(line.substring(0, line.indexOf(' '))),
+                            Long.parseLong(fields[1]),
+                            fields[0].equals("Z"),
+                            Integer.parseInt(fields[17]),
+                            Long.parseLong(fields[19]));
+                });
+    }
+
+    /** Whether all threads of a process have exited, and it waits to be reaped. */
     static boolean isZombie(long pid) {
-        return field(pid, "State:").filter(state -> state.startsWith("Z")).isPresent();
+        return stat(pid)
+                .filter(stat -> stat.hasMainThreadExited() && stat.threads() <= 1)
+                .isPresent();
+    }
+
+    /** Whether a process was started with {@code NAME=VALUE} in its environment. False if the system does not tell. */
+    static boolean hasVariable(Stat process, String variable) {
+        Path directory = PROC.resolve(Long.toString(process.pid()));
+        if (!process.hasMainThreadExited()) {
+            return hasVariable(directory, variable);
+        }
+        try (Stream<Path> threads = Files.list(directory.resolve("task"))) {
+            return threads.anyMatch(thread -> hasVariable(thread, variable));
+        } catch (IOException | UncheckedIOException gone) {
+            return false;
+        }
+    }
+
+    private static boolean hasVariable(Path directory, String variable) {
+        return read(directory.resolve("environ"))
+                .filter(all -> ("\0" + all).contains("\0" + variable + "\0"))
+                .isPresent();
     }
 
     /** Also true if the system does not tell, except on Windows, where Ctrl-C reaches all processes of the console. */
@@ -44,13 +107,16 @@ final class ProcessStates {
     }
 
     private static Optional<String> field(long pid, String name) {
+        return read(PROC.resolve(Long.toString(pid)).resolve("status")).stream()
+                .flatMap(String::lines)
+                .filter(line -> line.startsWith(name))
+                .map(line -> line.substring(name.length()).strip())
+                .findFirst();
+    }
+
+    private static Optional<String> read(Path file) {
         try {
-            // The file has the name of the program, which may have any bytes.
-            return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"), StandardCharsets.ISO_8859_1)
-                    .stream()
-                    .filter(line -> line.startsWith(name))
-                    .map(line -> line.substring(name.length()).strip())
-                    .findFirst();
+            return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
         } catch (IOException goneOrNotLinux) {
             return Optional.empty();
         }

@@ -1,0 +1,104 @@
+package io.balsa.server.command;
+
+import io.balsa.raft.logging.Log;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A shell that kills a job when its pipe from this process closes, which also happens if this process gets SIGKILL.
+ *
+ * <p>It finds the job's processes by the rule of {@link JobProcesses}. Until then it only waits for input.
+ */
+final class JobGuard {
+    private static final Log LOG = Log.of(JobGuard.class);
+    private static final long EXIT_TIMEOUT_MILLIS = 1_000;
+
+    private final Process shell;
+
+    private JobGuard(Process shell) {
+        this.shell = shell;
+    }
+
+    /**
+     * Starts a guard, and waits until it ignores signals.
+     *
+     * @param mark the job's environment variable, with its value
+     * @param usesProc whether the guard searches {@code /proc}; otherwise it finds only descendants
+     */
+    static JobGuard start(String mark, boolean usesProc) throws IOException {
+        try {
+            // In a session of its own, it survives a SIGKILL to the process group, as from timeout(1).
+            return start(List.of("setsid"), mark, usesProc);
+        } catch (IOException noSetsid) {
+            return start(List.of(), mark, usesProc);
+        }
+    }
+
+    private static JobGuard start(List<String> launcher, String mark, boolean usesProc) throws IOException {
+        List<String> command = new ArrayList<>(launcher);
+        // The command line lacks the word balsa, so that pkill -9 -f balsa spares the guard.
+        command.addAll(List.of("/bin/sh", "-c", "eval \"$JOB_GUARD\""));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        // Variables such as SHELLOPTS and GREP_OPTIONS would change what the script does.
+        builder.environment().keySet().removeIf(name -> !name.equals("PATH"));
+        try (InputStream script = Objects.requireNonNull(JobGuard.class.getResourceAsStream("job-guard.sh"))) {
+            builder.environment().put("JOB_GUARD", new String(script.readAllBytes(), StandardCharsets.US_ASCII));
+        }
+        JobGuard guard = new JobGuard(builder.start());
+        guard.send(mark + (usesProc ? " proc" : ""));
+        if (guard.shell.getInputStream().read() < 0) {
+            throw new IOException("/bin/sh exited at once");
+        }
+        return guard;
+    }
+
+    /** Replaces the list of processes that belong to the job even if they lack its variable. */
+    void track(Collection<ProcessHandle> processes) {
+        send(processes.stream()
+                .map(each -> each.pid() + ":"
+                        + ProcessStates.stat(each.pid())
+                                .map(ProcessStates.Stat::startTicks)
+                                .orElse(-1L))
+                .collect(Collectors.joining(" ")));
+    }
+
+    private synchronized void send(String line) {
+        try {
+            shell.getOutputStream().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+            shell.getOutputStream().flush();
+        } catch (IOException e) {
+            LOG.debug("the job's guard has exited", e);
+        }
+    }
+
+    /** Makes the guard kill the job now, and waits briefly for that. */
+    void killJob() {
+        try {
+            shell.getOutputStream().close();
+        } catch (IOException e) {
+            LOG.debug("the job's guard has exited", e);
+        }
+        awaitExit();
+    }
+
+    /** Stops the guard, and leaves the job alone. */
+    void dismiss() {
+        shell.destroyForcibly();
+        awaitExit();
+    }
+
+    private void awaitExit() {
+        try {
+            shell.waitFor(EXIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,6 +1,7 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -234,17 +234,9 @@ final class Gate implements AutoCloseable {
                 "the header Authorization must be 'Basic' with name and password in UTF-8 and base64, or 'Bearer' with a token");
     }
 
-    private static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
-    }
-
     /** Whether the node can't check the credentials now, for example because it has no leader yet. */
     static boolean isTemporary(Throwable failure) {
-        return causeOf(failure) instanceof ClientRefusedException refusal && refusal.tryAgain();
+        return Futures.unwrap(failure) instanceof ClientRefusedException refusal && refusal.tryAgain();
     }
 
     /** A closed node opens no client for a user, so nothing was sent. Only the message tells this from a bug. */
@@ -255,7 +247,7 @@ final class Gate implements AutoCloseable {
 
     /** The answer to a request that has failed. */
     static Page pageOf(Call call, Throwable failure) {
-        Throwable cause = causeOf(failure);
+        Throwable cause = Futures.unwrap(failure);
         if (cause instanceof ApiException error) {
             return error.page();
         } else if (isTemporary(cause) || isOfClosedNode(cause)) {

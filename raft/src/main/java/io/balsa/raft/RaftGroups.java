@@ -198,7 +198,8 @@ public final class RaftGroups implements AutoCloseable {
 
     /**
      * Saves each group of the cluster as {@code NAME.backup}, one after the other, encrypted if this host is. Each file has all writes that were
-     * acknowledged before the call. A replica gets 10 minutes for its snapshot.
+     * acknowledged before the call. A replica gets 10 minutes for its snapshot. A host without a key saves no group
+     * from a host that has one.
      *
      * @param progress gets the name of each saved group, on the executor
      * @return fails with an {@link java.io.UncheckedIOException} that names the groups that were not saved; the others are

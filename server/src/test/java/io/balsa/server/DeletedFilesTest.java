@@ -176,13 +176,13 @@ class DeletedFilesTest {
         String backup = temporary.resolve("backup").toString();
         serveAll();
         balsa("kv put city Lisbon").succeeded();
-        balsa("backup save", backup).succeeded();
+        balsa("backup save --plaintext", backup).succeeded();
         delete(IDS, "", "*");
         if (!isSnapshotCurrent) {
             balsa("kv put city Porto").succeeded();
         }
         for (ServedNode server : servers.values()) {
-            server.run("backup", "save", backup).succeeded();
+            server.run("backup", "save", "--plaintext", backup).succeeded();
         }
 
         stopAll();

@@ -61,6 +61,23 @@ class EncryptionTest {
     }
 
     @Test
+    void aBackupInPlaintextMustBeAskedFor() throws IOException {
+        String backup = temporary.resolve("orders.backup").toString();
+        try (ServedNode node = start("orders", WITH_OLD_KEY)) {
+            node.run("kv", "put", "color", VALUE).succeeded();
+            Cli.Result rejected = node.run("backup", "save", backup);
+            assertThat(rejected.exitCode()).isEqualTo(ExitCode.USAGE.code());
+            assertThat(rejected.err()).contains("encrypts its data", "--key-file KEY", "--plaintext");
+            assertThat(node.run("backup", "save", backup, "--plaintext", "--key-file=" + oldKey)
+                            .err())
+                    .contains("exclude each other");
+            assertThat(Path.of(backup)).doesNotExist();
+            node.run("backup", "save", backup, "--plaintext").succeeded();
+        }
+        succeed("backup", "inspect", backup);
+    }
+
+    @Test
     void anEncryptedClusterIsSavedRestoredAndRecovered() throws IOException {
         String backup = temporary.resolve("orders.backup").toString();
         try (ServedNode node = start("orders", WITH_OLD_KEY)) {

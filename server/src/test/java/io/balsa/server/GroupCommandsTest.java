@@ -421,7 +421,7 @@ class GroupCommandsTest {
             Awaitility.await().atMost(WAIT).until(() -> n2.list().isEmpty());
         }
         String backup = temporary.resolve("backup").toString();
-        balsa("backup save --group teas", backup).succeeded();
+        balsa("backup save --plaintext --group teas", backup).succeeded();
         closeAll();
 
         String config = config("shop");

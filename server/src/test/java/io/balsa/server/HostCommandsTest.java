@@ -192,7 +192,9 @@ class HostCommandsTest {
     void aFailedHandshakeIsRetried() throws IOException {
         balsa("health --wait 1m").succeeded();
         for (String line : List.of(
-                "host list", "backup save --all-groups " + data, "backup save --group=a " + data.resolve("one"))) {
+                "host list",
+                "backup save --plaintext --all-groups " + data,
+                "backup save --plaintext --group=a " + data.resolve("one"))) {
             try (SecondAttemptProxy proxy = new SecondAttemptProxy(ports.get("n1"))) {
                 assertThat(balsa(line, "node", proxy.address()).succeeded())
                         .as(line)
@@ -206,7 +208,9 @@ class HostCommandsTest {
         hosts.get("n1").create("b", List.of("n3"), PROPERTIES).join();
         assertThat(balsa("health --wait 1m").succeeded()).contains("2 of 2 groups");
         assertThat(balsa("health --survives 1").exitCode()).isNotZero();
-        balsa("backup save --all-groups " + data).succeeded();
+        assertThat(balsa("backup save --all-groups " + data).err()).contains("encrypts its data", "--plaintext");
+        assertThat(data.resolve("b.backup")).doesNotExist();
+        balsa("backup save --plaintext --all-groups " + data).succeeded();
         assertThat(data.resolve("b.backup")).exists();
         increment();
 
@@ -378,7 +382,7 @@ class HostCommandsTest {
         String key = "--key-file=" + Files.writeString(Files.createTempFile(data, "backup", ".key"), KEY);
         switch (saver) {
             case "java" -> hosts.get("n1").backup(data).join();
-            case "all" -> balsa("backup save --all-groups " + data).succeeded();
+            case "all" -> balsa("backup save --plaintext --all-groups " + data).succeeded();
             default -> balsa("backup save --group a " + key + " " + backup).succeeded();
         }
         assertThat(Cli.run("backup", "inspect", backup.toString(), key, "--output=json")
@@ -490,7 +494,7 @@ class HostCommandsTest {
         Path key = Files.writeString(Files.createTempFile(data, "backup", ".key"), KEY);
         Cli.run("backup", "inspect", encrypted, "--key-file=" + key).succeeded();
         increment();
-        balsa("backup save --group a " + data.resolve("plain")).succeeded();
+        balsa("backup save --plaintext --group a " + data.resolve("plain")).succeeded();
 
         n1.restore("a", Path.of(encrypted)).join();
         // Before the former hosts have their replicas again.
@@ -531,7 +535,7 @@ class HostCommandsTest {
                 addN3 + " -> n1 n2 n3",
                 "member promote n3 --group=a -> n1 n2 n3",
                 "member update n3 " + address("n3") + " --group=a -> n1 n2 n3",
-                "backup save --group=a " + data.resolve("one.backup") + " -> n1 n2 n3",
+                "backup save --plaintext --group=a " + data.resolve("one.backup") + " -> n1 n2 n3",
                 "member remove n3 --group=a -> n1 n2",
                 "host drain n3 -> n1 n2",
                 "host add n3 " + address("n3") + " -> n1 n2",
@@ -541,7 +545,7 @@ class HostCommandsTest {
                 addN3 + " -> n1 n2 n3",
                 "member replace n2 n3 --group=a -> n1 n3",
                 "host replace n3 --with=n2 -> n1 n2",
-                "backup save --all-groups " + data + " -> n1 n2")) {
+                "backup save --plaintext --all-groups " + data + " -> n1 n2")) {
             String[] cells = row.split(" -> ", -1);
             for (int round = 0; round < 2; round++) {
                 balsa(cells[0], "node", address(asked)).succeeded();

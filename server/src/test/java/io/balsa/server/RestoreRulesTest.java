@@ -263,7 +263,7 @@ class RestoreRulesTest {
 
         assertThat(add(joined("n2"), "salt")).isEqualTo("tea milk salt");
         assertThat(path("db").toFile().list()).containsExactly("words");
-        balsa("backup save " + path("backup"), "n2").succeeded();
+        balsa("backup save --plaintext " + path("backup"), "n2").succeeded();
         closeAll();
         make("shop-2", "n3", "backup restore", "backup").succeeded();
         assertThat(add(keep(member("shop-2", "n3", IDS).start()), "rice")).isEqualTo("tea milk salt rice");
@@ -287,7 +287,7 @@ class RestoreRulesTest {
         closeAll();
 
         keep(builder.start()).awaitReady(TestTimeouts.DEFAULT);
-        balsa("backup save " + path("backup"), "n2").succeeded();
+        balsa("backup save --plaintext " + path("backup"), "n2").succeeded();
         closeAll();
         make("shop-2", "n3", "backup restore", "backup").succeeded();
         RaftGroup<Memory> restored =
@@ -397,7 +397,7 @@ class RestoreRulesTest {
     void aNewlyFormattedVolumeCountsAsEmpty(String cluster, String command, String source, String words)
             throws Exception {
         add(imported("n1"), "milk");
-        balsa("backup save " + path("backup"), "n1").succeeded();
+        balsa("backup save --plaintext " + path("backup"), "n1").succeeded();
         closeAll();
         Files.move(path("n1"), path("former"));
         Files.createDirectories(path("n1/lost+found"));
@@ -530,7 +530,7 @@ class RestoreRulesTest {
         RaftGroup<Store> teas = hosts.get(0).group("teas", Store.class).orElseThrow();
         add(teas, "tea");
         add(hosts.get(0).group("old", Store.class).orElseThrow(), "legacy");
-        balsa("backup save --all-groups " + temporary, "n1").succeeded();
+        balsa("backup save --plaintext --all-groups " + temporary, "n1").succeeded();
         hosts.get(0).delete("old").join();
 
         hosts.get(2).close();

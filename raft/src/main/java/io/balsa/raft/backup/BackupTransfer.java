@@ -77,7 +77,7 @@ public final class BackupTransfer {
 
     /** Blocks until the file is complete. The group is empty unless the node is a host of many groups. */
     public static BackupFile save(RaftService node, String group, Path file, EncryptionKeys keys) throws IOException {
-        NodeStatus status = status(node);
+        NodeStatus status = status(node).status();
         ClientResponse.SnapshotPart first =
                 partOf(node.submit(ClientRequest.SnapshotPart.FIRST).join());
         BackupFile.Origin origin = new BackupFile.Origin(
@@ -148,14 +148,14 @@ public final class BackupTransfer {
     }
 
     /** Fails if the node does not serve. */
-    public static NodeStatus status(RaftService node) throws NotSentException {
+    public static ClientResponse.Status status(RaftService node) throws NotSentException {
         ClientResponse response = node.submit(new ClientRequest.Status()).join();
         if (response instanceof ClientResponse.Status answered) {
             Optional<Exclusion> exclusion = answered.status().exclusion();
             if (exclusion.isPresent()) {
                 throw new NotSentException(exclusion.get().detail());
             }
-            return answered.status();
+            return answered;
         }
         throw new NotSentException(reasonOf(response));
     }

@@ -1,7 +1,6 @@
 package io.balsa.raft.backup;
 
 import io.balsa.raft.catalog.HostsView;
-import io.balsa.raft.core.Role;
 import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.NettyRaftService;
@@ -43,9 +42,14 @@ public final class HostBackups implements AutoCloseable {
                         failures.isEmpty() ? LEADER_TIMEOUT : Duration.ZERO,
                         () -> save(
                                 group.name(),
-                                new ArrayList<>(view.addressesOf(group)),
+                                view.addressesOf(group).stream()
+                                        .map(HostAndPort::parse)
+                                        .toList(),
                                 directory.resolve(group.name() + ".backup")));
                 onSaved.accept(group.name());
+            } catch (PlaintextBackupException e) {
+                failures.add("group '" + group.name() + "' was not saved: " + e.getMessage()
+                        + "; save it on a host with an encryption key, or run balsa backup save --plaintext");
             } catch (IOException e) {
                 failures.add("group '" + group.name() + "' was not saved: " + e.getMessage());
             }
@@ -55,24 +59,21 @@ public final class HostBackups implements AutoCloseable {
         }
     }
 
-    /** The leader is asked last, since a snapshot may pause its state. */
-    private BackupFile save(String group, List<String> addresses, Path file) throws IOException {
+    private BackupFile save(String group, List<HostAndPort> addresses, Path file) throws IOException {
         PortableNames.requireUsable(file);
         if (Files.exists(file) && !BackupFile.isBackup(file)) {
             throw new IOException(file + " exists and is not a backup");
         }
         String reason = "none of its voters runs";
         boolean lacksLeader = false;
-        int voters = addresses.size();
-        for (int i = 0; i < addresses.size(); i++) {
-            NettyRaftService node = connector.apply(HostAndPort.parse(addresses.get(i)), group);
+        BackupSources sources = new BackupSources(addresses, keys.current().isEmpty(), true);
+        while (sources.hasNext()) {
+            NettyRaftService node = connector.apply(sources.next(), group);
             open.add(node);
             try (node) {
                 if (isClosed) {
                     throw new IOException("this host is closed");
-                } else if (i < voters && BackupTransfer.status(node).role() == Role.LEADER) {
-                    addresses.add(addresses.get(i));
-                } else {
+                } else if (sources.accepts(BackupTransfer.status(node))) {
                     return BackupTransfer.save(node, group, file, keys);
                 }
             } catch (BackupTransfer.NotSentException e) {

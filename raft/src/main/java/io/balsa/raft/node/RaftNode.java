@@ -172,7 +172,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
 
     private CompletableFuture<ClientResponse> submit(ClientRequest request, long fencingToken) {
         if (request instanceof ClientRequest.Status && !life.hasStopped()) {
-            return CompletableFuture.completedFuture(new ClientResponse.Status(status()));
+            return CompletableFuture.completedFuture(
+                    new ClientResponse.Status(status(), Optional.of(description.log.encrypts())));
         }
         Optional<ClientResponse> direct = respondAtOnce(request);
         if (direct.isPresent()) {

@@ -37,8 +37,16 @@ public sealed interface ClientResponse {
         }
     }
 
-    /** The response to {@link ClientRequest.Status}. */
-    record Status(NodeStatus status) implements ClientResponse {}
+    /**
+     * The response to {@link ClientRequest.Status}.
+     *
+     * @param encrypts whether the server encrypts its data at rest; empty if it does not say
+     */
+    record Status(NodeStatus status, Optional<Boolean> encrypts) implements ClientResponse {
+        public Status(NodeStatus status) {
+            this(status, Optional.empty());
+        }
+    }
 
     /**
      * The response to a {@link ClientRequest.SnapshotPart}.

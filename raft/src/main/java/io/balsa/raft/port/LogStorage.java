@@ -38,6 +38,11 @@ public interface LogStorage extends LogReader, AutoCloseable {
         return Math.max(0, entries) * LogEntry.OVERHEAD_BYTES;
     }
 
+    /** Whether new entries are stored encrypted. From any thread. */
+    default boolean encrypts() {
+        return false;
+    }
+
     /** Whether there is work for {@link #idle()}. */
     default boolean hasIdleWork() {
         return false;

@@ -177,7 +177,7 @@ public final class CommandGate implements PartsService {
 
     private ClientResponse completed(ClientResponse response) {
         return response instanceof ClientResponse.Status status
-                ? new ClientResponse.Status(complete(status.status()))
+                ? new ClientResponse.Status(complete(status.status()), status.encrypts())
                 : response;
     }
 }

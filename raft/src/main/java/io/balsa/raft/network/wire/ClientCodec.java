@@ -216,7 +216,9 @@ public final class ClientCodec {
                     .setAnswer(wrap(r.answer()))
                     .setHasMore(r.hasMore()));
         } else if (response instanceof ClientResponse.Status r) {
-            frame.setStatus(toProto(r.status()));
+            ClientResponseFrame.Status.Builder status = toProto(r.status()).toBuilder();
+            r.encrypts().ifPresent(status::setEncrypts);
+            frame.setStatus(status);
         } else if (response instanceof ClientResponse.SnapshotPart r) {
             frame.setSnapshotPart(ClientResponseFrame.SnapshotPart.newBuilder()
                     .setIndex(r.index())
@@ -280,7 +282,12 @@ public final class ClientCodec {
                         notNegative(frame.getAnswer().getAppliedIndex(), "applied index"),
                         frame.getAnswer().getAnswer().toByteArray(),
                         frame.getAnswer().getHasMore());
-            case STATUS -> new ClientResponse.Status(fromProto(frame.getStatus()));
+            case STATUS ->
+                new ClientResponse.Status(
+                        fromProto(frame.getStatus()),
+                        frame.getStatus().hasEncrypts()
+                                ? Optional.of(frame.getStatus().getEncrypts())
+                                : Optional.empty());
             case SNAPSHOT_PART ->
                 new ClientResponse.SnapshotPart(
                         notNegative(frame.getSnapshotPart().getIndex(), "index"),

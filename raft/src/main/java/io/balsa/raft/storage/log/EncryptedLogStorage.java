@@ -25,6 +25,7 @@ public final class EncryptedLogStorage implements LogStorage, HasSegments {
 
     private final LogStorage log;
     private final EntryCipher cipher;
+    private final boolean encrypts;
     private final LogOptions options;
     private final Runnable onShortened;
 
@@ -36,6 +37,7 @@ public final class EncryptedLogStorage implements LogStorage, HasSegments {
     public EncryptedLogStorage(LogStorage log, DataEncryption encryption, LogOptions options, Runnable onShortened) {
         this.log = log;
         this.cipher = new EntryCipher(encryption);
+        this.encrypts = encryption.encrypts();
         this.options = options;
         this.onShortened = onShortened;
     }
@@ -94,6 +96,11 @@ public final class EncryptedLogStorage implements LogStorage, HasSegments {
         if (log instanceof HasSegments segments) {
             segments.endSegment();
         }
+    }
+
+    @Override
+    public boolean encrypts() {
+        return encrypts;
     }
 
     @Override

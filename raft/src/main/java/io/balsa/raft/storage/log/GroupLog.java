@@ -39,6 +39,11 @@ final class GroupLog implements LogStorage {
     }
 
     @Override
+    public boolean encrypts() {
+        return all.encrypts();
+    }
+
+    @Override
     public boolean hasIdleWork() {
         return all.hasIdleWork();
     }

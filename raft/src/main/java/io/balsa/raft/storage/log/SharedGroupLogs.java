@@ -36,6 +36,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
     private final String where;
     private final String storeId;
     private final Journal journal;
+    private final boolean encrypts;
     private final JournalCompaction compaction;
     private final Map<String, GroupState> groups = new ConcurrentHashMap<>();
     private final AtomicInteger lastNumber = new AtomicInteger();
@@ -50,6 +51,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
         Collection<JournalScan.Found> found = read(log, scan, size);
         lastNumber.set(scan.lastNumber());
         journal = new Journal(log, where, size);
+        encrypts = log.encrypts();
         compaction = new JournalCompaction(journal, groups.values(), lastNumber::incrementAndGet, segmentBytes);
         compaction.onRemoved(scan.removedAt());
         for (JournalScan.Found each : found) {
@@ -276,6 +278,11 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
         if (compaction.isDue()) {
             compaction.step();
         }
+    }
+
+    /** See {@link LogStorage#encrypts}. */
+    boolean encrypts() {
+        return encrypts;
     }
 
     /**

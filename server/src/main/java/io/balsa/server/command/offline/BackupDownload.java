@@ -1,5 +1,6 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.backup.BackupSources;
 import io.balsa.raft.backup.BackupTransfer;
 import io.balsa.raft.backup.BackupTransfer.NotSentException;
 import io.balsa.raft.client.ApplicationThreads;
@@ -30,16 +31,27 @@ import java.util.function.Function;
 final class BackupDownload {
     private final Cluster cluster;
     private final EncryptionKeys keys;
+    private final boolean isPlaintextUnasked;
 
     /** Whether a member has not sent its first chunk in time, and may still be busy with its checkpoint. */
     private volatile boolean hasTimedOut;
 
     private boolean hasConnected;
+    private boolean mayExposeData;
 
-    /** @param keys encrypt the backup, if they have a current one */
-    BackupDownload(Cluster cluster, EncryptionKeys keys) {
+    /**
+     * @param keys encrypt the backup, if they have a current one
+     * @param allowsPlaintext whether a backup without a key may come from a node that encrypts
+     */
+    BackupDownload(Cluster cluster, EncryptionKeys keys, boolean allowsPlaintext) {
         this.cluster = cluster;
         this.keys = keys;
+        isPlaintextUnasked = keys.current().isEmpty() && !allowsPlaintext;
+    }
+
+    /** See {@link BackupSources#mayExposeData}. */
+    boolean mayExposeData() {
+        return mayExposeData;
     }
 
     /** @param retries whether to wait for an election or a slow handshake */
@@ -79,22 +91,20 @@ final class BackupDownload {
             NodeAddresses named = cluster.resolve();
             List<HostAndPort> addresses = new ArrayList<>(named.nodes());
             addresses.addAll(named.alternatives());
-            int given = addresses.size();
-            for (int i = 0; i < addresses.size(); i++) {
-                HostAndPort address = addresses.get(i);
+            BackupSources sources = new BackupSources(addresses, isPlaintextUnasked, cluster.isOfApplication());
+            while (sources.hasNext()) {
+                HostAndPort address = sources.next();
                 try (NettyRaftService node = connector.apply(address)) {
-                    Role role = BackupTransfer.status(bounded(node)).role();
+                    ClientResponse.Status status = BackupTransfer.status(bounded(node));
                     hasConnected = true;
-                    if (role == Role.LEADER && cluster.isOfApplication()) {
-                        if (i < given) {
-                            addresses.add(address);
-                            continue;
-                        }
-                        if (hasTimedOut) {
-                            throw new NotSentException("the leader was not asked, since so slow a snapshot could stop"
-                                    + " all writes; raise --timeout, or pass only its address");
-                        }
+                    if (!sources.accepts(status)) {
+                        continue;
                     }
+                    if (hasTimedOut && status.status().role() == Role.LEADER) {
+                        throw new NotSentException("the leader was not asked, since so slow a snapshot could stop"
+                                + " all writes; raise --timeout, or pass only its address");
+                    }
+                    mayExposeData = sources.mayExposeData();
                     return BackupTransfer.save(bounded(node), cluster.group(), file, keys);
                 } catch (NotSentException e) {
                     cluster.requireGroup();

@@ -21,8 +21,12 @@ final class BackupKey {
             names = "--key-file",
             paramLabel = "KEY",
             description = "File that contains the backup's encryption key: 64 hexadecimal digits, as printed by "
-                    + "`openssl rand -hex 32`. Default: the backup is not encrypted.")
+                    + "`openssl rand -hex 32`.")
     private Path file;
+
+    boolean isGiven() {
+        return file != null;
+    }
 
     /** @throws CommandFailure if the file has no key */
     EncryptionKeys keys() {

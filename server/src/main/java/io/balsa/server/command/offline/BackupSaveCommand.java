@@ -1,5 +1,6 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.backup.PlaintextBackupException;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -50,15 +51,36 @@ final class BackupSaveCommand extends OperatorCommand {
     @Mixin
     private BackupKey key;
 
+    @Option(
+            names = "--plaintext",
+            description = "Save an unencrypted backup of nodes that encrypt their data. Those need this or --key-file.")
+    private boolean plaintext;
+
+    /** Whether a backup without a key came from nodes that don't say whether they encrypt. */
+    private boolean mayExposeData;
+
     /** The groups that were not saved. After the first, none is retried: many may be down, and must not delay the others. */
     private final List<String> failed = new ArrayList<>();
 
     @Override
     public Integer call() {
-        if (allGroups) {
-            saveAll();
-        } else {
-            save(file);
+        if (plaintext && key.isGiven()) {
+            throw new CommandFailure(ExitCode.USAGE, "--plaintext and --key-file exclude each other");
+        }
+        try {
+            if (allGroups) {
+                saveAll();
+            } else {
+                save(file);
+            }
+        } catch (PlaintextBackupException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, e.getMessage() + "; pass --key-file KEY to encrypt it, or --plaintext", e);
+        } finally {
+            if (mayExposeData) {
+                output.note("The backup is in plaintext, and these nodes are too old to say whether they encrypt their"
+                        + " data. If they do, save it again with --key-file KEY; if not, --plaintext omits this note.");
+            }
         }
         return ExitCode.OK.code();
     }
@@ -111,10 +133,11 @@ final class BackupSaveCommand extends OperatorCommand {
     }
 
     private BackupFile download(Path target) {
-        BackupDownload download = new BackupDownload(cluster, key.keys());
+        BackupDownload download = new BackupDownload(cluster, key.keys(), plaintext);
         try (TemporaryFiles temporary = new TemporaryFiles(TemporaryDirectory.beside(target, "backup"), output)) {
-            return download.to(temporary.path().resolve("backup"), failed.isEmpty())
-                    .moveTo(target);
+            BackupFile saved = download.to(temporary.path().resolve("backup"), failed.isEmpty());
+            mayExposeData |= download.mayExposeData();
+            return saved.moveTo(target);
         } catch (IOException e) {
             throw unwritten(target, e);
         }

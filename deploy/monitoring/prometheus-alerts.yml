@@ -142,6 +142,7 @@ groups:
           description: "docs/monitoring.md explains the reasons."
       # The standby of an election waits for its lock as long as the leader is healthy, and looks like any other waiter.
       # To use this rule, replace the two names with those of all locks that have standbys, and uncomment it.
+      # It needs the names of locks, which Prometheus gets only if it may list all locks.
       # The election of @LeaderOnly has the name of its Spring application, unless you give it another.
       #- alert: BalsaLockWaitIsLong
       #  expr: max by (cluster, lock) (balsa_state_lock_wait_seconds{lock!~"my-application|election-.*"}) > 600

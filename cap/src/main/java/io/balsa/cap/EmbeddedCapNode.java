@@ -68,6 +68,11 @@ public final class EmbeddedCapNode implements CapNode {
         return manager;
     }
 
+    /** The manager that {@linkplain #watch watches} over a node; empty if none does. */
+    public static Optional<CapManager> managerOf(CoordinationNode node) {
+        return node.services().get(RequestPolicy.NAME, CapPolicy.class).map(CapPolicy::manager);
+    }
+
     /** Too few members must still start if their quorum has to add the others: listed nodes, or the replacement of a removed one. */
     private static void checkCopies(ConsistencyOptions options, Configuration members, int listedNodes) {
         // A node that joins a cluster does not know its members yet.

@@ -71,7 +71,7 @@ class OtherGenerationTest {
                         .get("lease"));
         http.send("PUT", "/v1/service?name=shop&id=1", "{\"address\":\"a\",\"ttl\":\"1h\"}");
         for (String watch : HTTP_WATCHES) {
-            try (EventReader events = EventReader.open(http, "/v1/watch/" + watch + "&withGeneration=true", "")) {
+            try (EventReader events = EventReader.open(http, "/v1/watch/" + watch, "")) {
                 events.next();
                 issued.put(watch, events.lastId());
             }
@@ -130,8 +130,7 @@ class OtherGenerationTest {
     @Test
     void aWatchWithAFormerCursorStartsWithTheCurrentState() {
         for (String watch : HTTP_WATCHES) {
-            try (EventReader events =
-                    EventReader.open(http, "/v1/watch/" + watch + "&withGeneration=true", former.get(watch))) {
+            try (EventReader events = EventReader.open(http, "/v1/watch/" + watch, former.get(watch))) {
                 assertThat(events.next().keySet()).as(watch).containsAnyOf("value", "reason", "held", "services");
                 assertThat(events.lastId()).endsWith("." + current.get("generation"));
             }
@@ -142,10 +141,20 @@ class OtherGenerationTest {
     }
 
     @Test
-    void anEventIdIsABareRevisionByDefault() {
-        try (EventReader events = EventReader.open(http, "/v1/watch/key?name=k", "")) {
+    void anEventIdIsABareRevisionOnRequest() {
+        try (EventReader events = EventReader.open(http, "/v1/watch/key?name=k&withGeneration=false", "")) {
             events.next();
             assertThat(events.lastId()).isEqualTo(current.get("revision"));
+        }
+    }
+
+    @Test
+    void aWatchResumesFromABareRevision() {
+        http.send("PUT", "/v1/key?name=bare", "{\"value\":\"v\"}");
+        String watch = "/v1/watch/keys?prefix=bare&withGeneration=true&requireLeader=true";
+        try (EventReader events = EventReader.open(http, watch, current.get("revision"))) {
+            assertThat(events.next()).containsEntry("event", "changes");
+            assertThat(events.lastId()).endsWith("." + current.get("generation"));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.server.command;
 
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.Cursor;
 import io.balsa.server.ExitCode;
@@ -63,6 +64,11 @@ final class KvWatchCommand extends ClusterCommand {
         try (Signals signals = Signals.handle(signal -> ended.complete(null));
                 StateClient client = cluster.withoutSession();
                 KeyWatch watch = begin(client, hasPrevious ? keys.withPrevious() : keys, new Printer(client, ended))) {
+            KeyRange sample = keys.first(1).withValuesUpTo(1);
+            new WatchContact(
+                            () -> client.keyValues().pageAsync(sample, ReadConsistency.LINEARIZABLE),
+                            WatchContact.notesTo(output))
+                    .checkUntil(ended);
             ended.get();
             return ExitCode.OK.code();
         } catch (ExecutionException e) {

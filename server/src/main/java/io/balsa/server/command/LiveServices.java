@@ -27,6 +27,7 @@ final class LiveServices implements ServiceListener {
             .thenComparing(service -> service.instance().id()));
     private long index;
     private int drawnLines;
+    private boolean hasContact = true;
 
     /** @param ended completed when the table is no longer needed */
     LiveServices(Terminal terminal, CompletableFuture<Void> ended) {
@@ -56,11 +57,20 @@ final class LiveServices implements ServiceListener {
             lines = new ArrayList<>(lines.subList(0, most - 1));
             lines.add("… and " + hidden + " more");
         }
-        lines.add(services.size() + " instances at index " + index + "; Ctrl+C ends");
+        lines.add(services.size() + " instances at index " + index + (hasContact ? "" : "; STALE: no leader responds")
+                + "; Ctrl+C ends");
         // Moves the cursor up by these lines, and clears the screen below.
         String back = drawnLines == 0 ? "" : "\033[" + drawnLines + "A\033[J";
         terminal.line(back + String.join(System.lineSeparator(), lines));
         drawnLines = lines.size();
+    }
+
+    /** See {@link WatchContact}. */
+    void setContact(boolean value) {
+        synchronized (this) {
+            hasContact = value;
+        }
+        changes.release();
     }
 
     @Override

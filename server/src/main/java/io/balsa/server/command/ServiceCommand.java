@@ -18,6 +18,7 @@ import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.StateClient;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -114,8 +115,7 @@ public final class ServiceCommand {
             try (Signals signals = Signals.handle(signal -> ended.complete(null));
                     AvailableServices available = AvailableServices.of(cluster, name);
                     StateClient client = cluster.withoutSession();
-                    ServiceWatch watch =
-                            begin(available, client, live == null ? new Printer(output, client, ended) : live)) {
+                    ServiceWatch watch = begin(available, client, ended)) {
                 if (live != null) {
                     live.show();
                 }
@@ -130,7 +130,9 @@ public final class ServiceCommand {
             }
         }
 
-        private ServiceWatch begin(AvailableServices available, StateClient client, ServiceListener listener) {
+        private ServiceWatch begin(AvailableServices available, StateClient client, CompletableFuture<Void> ended) {
+            Printer printer = new Printer(output, client, ended);
+            ServiceListener listener = live == null ? printer : live;
             if (available.exist() && !available.haveOthers()) {
                 if (from != null) {
                     throw new CommandFailure(
@@ -147,6 +149,11 @@ public final class ServiceCommand {
             // The watch waits for the cluster as long as it takes. A wrong address must end the command instead.
             Cluster.explained(() -> client.services(name, ReadConsistency.LINEARIZABLE));
             OptionalLong after = from == null ? OptionalLong.empty() : from.indexFor(client, output);
+            printer.explainLists(after.isPresent());
+            new WatchContact(
+                            () -> client.servicePageAsync(name, Optional.empty(), 1, ReadConsistency.LINEARIZABLE),
+                            live == null ? WatchContact.notesTo(output) : live::setContact)
+                    .checkUntil(ended);
             return after.isEmpty()
                     ? client.watchServices(name, listener)
                     : client.watchServicesFrom(name, after.getAsLong(), listener);
@@ -154,10 +161,34 @@ public final class ServiceCommand {
     }
 
     /** Prints the events of a watch. */
-    private record Printer(Output output, StateClient client, CompletableFuture<Void> ended)
-            implements ServiceListener {
+    private static final class Printer implements ServiceListener {
+        private final Output output;
+        private final StateClient client;
+        private final CompletableFuture<Void> ended;
+
+        // Set before the watch begins, and then owned by it.
+        private boolean explainsLists;
+        private boolean hasBegun;
+
+        Printer(Output output, StateClient client, CompletableFuture<Void> ended) {
+            this.output = output;
+            this.client = client;
+            this.ended = ended;
+        }
+
+        /** For a watch of the log, which lists the instances again only after a gap. */
+        void explainLists(boolean resumes) {
+            explainsLists = true;
+            hasBegun = resumes;
+        }
+
         @Override
         public void onList(ServiceList list) {
+            if (explainsLists && hasBegun) {
+                output.note("the cluster was set up again, or no longer has all changes since the last one, so all"
+                        + " instances follow again");
+            }
+            hasBegun = true;
             orEnd(() -> output.print(json(list), ServiceTable.lines(list.services())));
         }
 

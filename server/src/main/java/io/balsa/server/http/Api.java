@@ -36,7 +36,10 @@ public record Api(List<Route> routes, Set<String> essential) {
     public record Served(String method, String path, boolean mayWait, Inputs inputs, Resource resource)
             implements Route {}
 
-    /** Watches. Each also takes the parameters of {@link GenerationCheck} and {@link LeaderRequirement}. */
+    /**
+     * Watches. Each also takes the parameters that turn off cursors ({@link GenerationCheck}) and the {@link
+     * LeaderRequirement}.
+     */
     public record Watched(String path, Inputs inputs, EventSource source) implements Route {
         static final String WITH_GENERATION = "withGeneration";
         static final String REQUIRE_LEADER = "requireLeader";

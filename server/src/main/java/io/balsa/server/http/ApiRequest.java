@@ -106,7 +106,12 @@ public final class ApiRequest {
 
     /** Whether a parameter of the address is {@code true}. */
     public boolean isTrue(String name) {
-        String flag = parameter(name, "false");
+        return flag(name, false);
+    }
+
+    /** A parameter of the address that is {@code true} or {@code false}, or what stands for it if it is missing. */
+    boolean flag(String name, boolean otherwise) {
+        String flag = parameter(name, Boolean.toString(otherwise));
         if (!flag.equals("true") && !flag.equals("false")) {
             throw ApiException.invalid("the parameter '" + name + "' must be true or false, not '" + flag + "'");
         }

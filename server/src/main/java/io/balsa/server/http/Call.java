@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * A request and its client.
  *
  * @param client the sender; without the credentials in the headers
+ * @param protection of the connection
  * @param parameters of the query
  * @param headers of the request
  * @param content the body; may be empty
@@ -25,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 record Call(
         ClientIdentity client,
+        Protection protection,
         Map<String, String> parameters,
         HttpHeaders headers,
         byte[] content,

@@ -25,8 +25,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Lets the users of the cluster in, and says in an answer why a request has failed. While the cluster has no users, it lets everybody in.
- * Thread-safe.
+ * Lets the users of the cluster in, and says in an answer why a request has failed. While the cluster has no users, it
+ * lets in whom the {@link PortPolicy} allows. Thread-safe.
  */
 final class Gate implements AutoCloseable {
     private static final Log LOG = Log.of(Gate.class);
@@ -40,17 +40,13 @@ final class Gate implements AutoCloseable {
     /** They hold their bodies for long. The largest request for a lock fits, also if all its characters are escaped. */
     static final int MAX_WAITING_BODY_BYTES = 16 << 10;
 
-    private final boolean needsCertificate;
+    private final PortPolicy policy;
     private final Semaphore waiting = new Semaphore(MOST_WAITING);
     private volatile Optional<Users> users = Optional.empty();
 
-    /**
-     * Makes a gate that is closed until {@link #open}.
-     *
-     * @param needsCertificate whether clients need a certificate, unless they are users
-     */
-    Gate(boolean needsCertificate) {
-        this.needsCertificate = needsCertificate;
+    /** Makes a gate that is closed until {@link #open}. */
+    Gate(PortPolicy policy) {
+        this.policy = policy;
     }
 
     /** Called once, when the node has started. */
@@ -193,11 +189,9 @@ final class Gate implements AutoCloseable {
             // Each user may do this, so the client is none.
             throw new ClientRefusedException(noUser.getMessage());
         }
-        if (needsCertificate
-                && call.client().certificateName().isEmpty()
-                && user.rights().name().isEmpty()) {
-            throw new AccessDeniedException(
-                    "this port needs a client certificate of the cluster's authority, or the name and password of a user");
+        if (policy.needsUser(call.protection()) && user.rights().name().isEmpty()) {
+            throw new ClientRefusedException("this port needs a client certificate of the cluster's CA, since the"
+                    + " cluster has no users; to admit passwords and tokens, run: balsa user add NAME --role admin");
         }
         return action.apply(user);
     }
@@ -255,7 +249,7 @@ final class Gate implements AutoCloseable {
         } else if (cause instanceof ClientRefusedException) {
             return Page.error(401, "unauthenticated", cause.getMessage());
         } else if (cause instanceof AccessDeniedException) {
-            boolean isAnonymous = call.client().certificateName().isEmpty()
+            boolean isAnonymous = call.protection() != Protection.CERTIFICATE
                     && !call.headers().contains(HttpHeaderNames.AUTHORIZATION);
             return isAnonymous
                     ? Page.error(401, "unauthenticated", cause.getMessage())

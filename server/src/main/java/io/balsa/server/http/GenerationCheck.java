@@ -48,7 +48,7 @@ final class GenerationCheck {
     /**
      * The stream that resumes from a {@link Cursor}. One of another generation counts as none, so the watch starts over.
      *
-     * @param namesGeneration whether the IDs that it sends are cursors too. Other clients may parse them as revisions
+     * @param namesGeneration whether the IDs that it sends are cursors too, and not bare revisions
      */
     static EventStream withCursors(EventStream stream, CoordinationNode node, boolean namesGeneration) {
         return new WithCursors(stream, node, namesGeneration);

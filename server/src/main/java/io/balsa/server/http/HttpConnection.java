@@ -2,6 +2,7 @@ package io.balsa.server.http;
 
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.tls.PeerCertificate;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -50,6 +51,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final BodyAdmission bodies;
     private Outbox outbox;
     private Optional<String> certificateName = Optional.empty();
+    private Protection protection = Protection.NONE;
     private ScheduledFuture<?> deadline;
     private boolean isBusy;
     private boolean isWatching;
@@ -91,6 +93,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        if (context.channel().remoteAddress() instanceof InetSocketAddress remote) {
+            protection = port.protectionOf(remote.getAddress());
+        }
         awaitRequest(context);
     }
 
@@ -102,7 +107,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof SslHandshakeCompletionEvent end && end.isSuccess()) {
             SslHandler tls = context.pipeline().get(SslHandler.class);
-            certificateName = port.certificateName(tls.engine().getSession());
+            Optional<PeerCertificate> certificate =
+                    port.certificateOf(tls.engine().getSession());
+            certificateName = certificate.flatMap(PeerCertificate::commonName);
+            protection = certificate.isPresent() ? Protection.CERTIFICATE : Protection.TLS;
         } else if (event.equals(BodyAdmission.PROGRESS) && !isBusy) {
             awaitRequest(context);
         } else if (event.equals(BodyAdmission.WAITING)) {
@@ -184,6 +192,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         isWatching = source instanceof Pages.Events;
         Call call = new Call(
                 identity(context),
+                protection,
                 parameters,
                 request.headers().copy(),
                 ByteBufUtil.getBytes(request.content()),

@@ -22,6 +22,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -51,6 +53,7 @@ final class HttpPort implements AutoCloseable {
     private final PortLimits limits;
     private final Optional<TlsContext> tls;
     private final HostNames hostNames;
+    private final Predicate<InetAddress> isLoopback;
     private final Connections places;
     private final EventLoopGroup network;
     private final ThreadPoolExecutor makers;
@@ -66,8 +69,14 @@ final class HttpPort implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> ports = new ArrayList<>();
 
-    private HttpPort(Pages pages, PortLimits limits, Optional<TlsContext> tls, HostNames hostNames) {
+    private HttpPort(
+            Pages pages,
+            PortLimits limits,
+            Optional<TlsContext> tls,
+            HostNames hostNames,
+            Predicate<InetAddress> isLoopback) {
         this.hostNames = hostNames;
+        this.isLoopback = isLoopback;
         this.pages = pages;
         this.limits = limits;
         this.tls = tls;
@@ -89,21 +98,22 @@ final class HttpPort implements AutoCloseable {
      * Opens the port.
      *
      * @param addresses where to listen; port 0 for any free one
-     * @param tls for connections with TLS; empty for plain text
+     * @param tls for clients that begin with TLS; empty if the port serves only plain text
      * @throws UncheckedIOException if an address is in use or belongs to another machine; its message names the address
      */
     static HttpPort open(List<HostAndPort> addresses, Pages pages, PortLimits limits, Optional<TlsContext> tls) {
-        return open(addresses, pages, limits, tls, new HostNames());
+        return open(addresses, pages, limits, tls, new HostNames(), InetAddress::isLoopbackAddress);
     }
 
-    /** The same, for requests to further host names. */
+    /** The same, for requests to further host names, and with a test for the addresses of clients on this host. */
     static HttpPort open(
             List<HostAndPort> addresses,
             Pages pages,
             PortLimits limits,
             Optional<TlsContext> tls,
-            HostNames hostNames) {
-        HttpPort port = new HttpPort(pages, limits, tls, hostNames);
+            HostNames hostNames,
+            Predicate<InetAddress> isLoopback) {
+        HttpPort port = new HttpPort(pages, limits, tls, hostNames, isLoopback);
         try {
             addresses.forEach(port::listen);
             return port;
@@ -147,9 +157,14 @@ final class HttpPort implements AutoCloseable {
         HttpConnection.begin(channel, this);
     }
 
-    /** The common name in the certificate of a client; empty if it has shown none, or an invalid one. */
-    Optional<String> certificateName(SSLSession client) {
-        return tls.flatMap(context -> context.certificateOf(client)).flatMap(PeerCertificate::commonName);
+    /** The certificate of a client; empty if it has shown none, or an invalid one. */
+    Optional<PeerCertificate> certificateOf(SSLSession client) {
+        return tls.flatMap(context -> context.certificateOf(client));
+    }
+
+    /** The protection of a connection from this address, as long as it has no TLS. */
+    Protection protectionOf(InetAddress client) {
+        return isLoopback.test(client) ? Protection.LOOPBACK : Protection.NONE;
     }
 
     HostNames hostNames() {

@@ -5,11 +5,13 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.config.MonitoringConfig;
+import io.balsa.server.http.PortPolicy.Content;
 import io.balsa.server.json.JsonObject;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -18,10 +20,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The HTTP port of a node: probes, metrics, the console and the API. The port opens before the node starts, so that the probes also answer
- * while the node reads a long log. Probes are open to everybody, and all else to the users of the cluster.
+ * while the node reads a long log. Probes are open to everybody, and all else to the users of the cluster, within the
+ * {@link PortPolicy}.
  */
 public final class Monitoring implements AutoCloseable {
     private static final Log LOG = Log.of(Monitoring.class);
@@ -31,6 +36,7 @@ public final class Monitoring implements AutoCloseable {
 
     private final Probes probes = new Probes();
     private final HostNames hostNames = new HostNames();
+    private final PortPolicy policy;
     private final Gate gate;
     private final Pages pages = new Pages();
     private final MetricsPage metrics;
@@ -38,20 +44,27 @@ public final class Monitoring implements AutoCloseable {
     private volatile Optional<CoordinationNode> node = Optional.empty();
     private volatile String ownHost = "localhost";
 
-    private Monitoring(
-            MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls, List<String> hosts) {
+    /** @param isLoopback tests the address of a client */
+    Monitoring(
+            MonitoringConfig config,
+            Path dataDirectory,
+            Api api,
+            Optional<TlsOptions> tls,
+            List<String> hosts,
+            Predicate<InetAddress> isLoopback) {
         hostNames.add(hosts);
         hostNames.add(config.endpoints().stream().map(HostAndPort::host).toList());
-        gate = new Gate(config.usesTls() && tls.orElseThrow().clientsNeedCertificate());
+        policy = new PortPolicy(tls, config.usesTls());
+        gate = new Gate(policy);
         if (config.endpoints().isEmpty()) {
             metrics = null;
             port = Optional.empty();
             return;
         }
-        Optional<TlsContext> context = config.usesTls() ? tls.map(TlsContext::open) : Optional.empty();
+        Optional<TlsContext> context = policy.servesHttps() ? tls.map(TlsContext::open) : Optional.empty();
         metrics = new MetricsPage(dataDirectory, config.interval());
         pages.addQuick("/livez", probes::live).addQuick("/readyz", probes::ready);
-        addFixed("/metrics", metrics::page);
+        pages.addFixed("/metrics", guarded(Content.NUMBERS, this::scrape));
         pages.markEssential("GET /metrics");
         api.essential().forEach(pages::markEssential);
         addFixed("/", () -> file("console.html", "text/html; charset=utf-8"));
@@ -59,17 +72,22 @@ public final class Monitoring implements AutoCloseable {
         for (String script : SCRIPTS) {
             addFixed("/" + script, () -> file(script, "text/javascript; charset=utf-8"));
         }
-        pages.add("/v1/user", Pages.GET, Inputs.NONE, call -> gate.answer(call, "/v1/user", Monitoring::describe));
+        pages.add(
+                "/v1/user",
+                Pages.GET,
+                Inputs.NONE,
+                guarded(Content.NAMES, call -> gate.answer(call, "/v1/user", Monitoring::describe)));
         pages.add(
                 "/v1/openapi.json",
                 Pages.GET,
                 Inputs.NONE,
                 fixed("/v1/openapi.json", () -> file("openapi.json", "application/json")));
-        add(api, tls.isPresent() && !config.usesTls());
-        port = Optional.of(HttpPort.open(config.endpoints(), pages, PortLimits.DEFAULT, context, hostNames));
+        add(api);
+        port = Optional.of(
+                HttpPort.open(config.endpoints(), pages, PortLimits.DEFAULT, context, hostNames, isLoopback));
         LOG.info(
                 "the HTTP API, console, probes and metrics are at {}://{}/",
-                config.usesTls() ? "https" : "http",
+                policy.servesHttps() ? "https" : "http",
                 addresses().get(0));
     }
 
@@ -87,50 +105,67 @@ public final class Monitoring implements AutoCloseable {
     /** The same, where requests may also name these hosts: those of the node, and of its reverse proxies. */
     public static Monitoring open(
             MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls, List<String> hosts) {
-        return new Monitoring(config, dataDirectory, api, tls, hosts);
+        return new Monitoring(config, dataDirectory, api, tls, hosts, InetAddress::isLoopbackAddress);
     }
 
-    private interface Content {
-        Page page();
-    }
-
-    private void addFixed(String path, Content content) {
-        pages.addFixed(path, fixed(path, content));
+    private void addFixed(String path, Supplier<Page> page) {
+        pages.addFixed(path, fixed(path, page));
     }
 
     /** A page that needs no node. While the node starts, its users are not known, and the page is open to everybody. */
-    private Function<Call, CompletableFuture<Page>> fixed(String path, Content content) {
-        return call -> gate.isOpen()
-                ? gate.answer(call, path, user -> CompletableFuture.completedFuture(content.page()))
-                : CompletableFuture.completedFuture(content.page());
+    private Function<Call, CompletableFuture<Page>> fixed(String path, Supplier<Page> page) {
+        return guarded(
+                Content.NAMES,
+                call -> gate.isOpen()
+                        ? gate.answer(call, path, user -> CompletableFuture.completedFuture(page.get()))
+                        : CompletableFuture.completedFuture(page.get()));
     }
 
-    /** @param isWeaker whether the ports of the cluster use TLS, and this one does not */
-    private void add(Api api, boolean isWeaker) {
+    /** The policy comes before the gate, so that no password is checked on a connection that must not carry one. */
+    private Function<Call, CompletableFuture<Page>> guarded(
+            Content content, Function<Call, CompletableFuture<Page>> page) {
+        return call -> policy.allows(call.protection(), content)
+                ? page.apply(call)
+                : CompletableFuture.completedFuture(policy.rejection());
+    }
+
+    private CompletableFuture<Page> scrape(Call call) {
+        if (!gate.isOpen() || !policy.allows(call.protection(), Content.NAMES)) {
+            return CompletableFuture.completedFuture(metrics.withoutNames());
+        }
+        return gate.answer(
+                call,
+                "/metrics",
+                user -> CompletableFuture.completedFuture(
+                        user.mayListAllLocks() ? metrics.page() : metrics.withoutNames()));
+    }
+
+    private void add(Api api) {
         for (Api.Route route : api.routes()) {
             if (route instanceof Api.Shown shown) {
-                boolean isRefused = isWeaker && shown.page().showsValues();
-                pages.addWaiting(shown.path(), shown.inputs(), call -> isRefused ? refused() : answer(shown, call));
+                Content content = shown.page().showsValues() ? Content.VALUES : Content.NAMES;
+                pages.addWaiting(shown.path(), shown.inputs(), guarded(content, call -> answer(shown, call)));
             } else if (route instanceof Api.Served served) {
                 pages.add(
                         served.path(),
                         served.method(),
                         served.inputs(),
-                        call -> isWeaker ? refused() : answer(served, call));
+                        guarded(Content.VALUES, call -> answer(served, call)));
             } else if (route instanceof Api.Watched watched) {
-                pages.addEvents(
-                        watched.path(),
-                        watched.inputs(),
-                        (call, events) -> isWeaker ? refuse(events) : watch(watched, call, events));
+                pages.addEvents(watched.path(), watched.inputs(), (call, events) -> watch(watched, call, events));
             }
         }
     }
 
     private CompletableFuture<AutoCloseable> watch(Api.Watched route, Call call, HttpEvents events) {
+        if (!policy.allows(call.protection(), Content.VALUES)) {
+            events.end(policy.rejection());
+            return CompletableFuture.completedFuture(() -> {});
+        }
         EventSource source = (client, request, stream) -> {
             GenerationCheck.require(call, node.orElseThrow());
-            boolean namesGeneration = request.isTrue(Api.Watched.WITH_GENERATION);
-            if (request.isTrue(Api.Watched.REQUIRE_LEADER)) {
+            boolean namesGeneration = request.flag(Api.Watched.WITH_GENERATION, true);
+            if (request.flag(Api.Watched.REQUIRE_LEADER, true)) {
                 LeaderRequirement.enforce(call, node.orElseThrow(), stream);
             }
             EventStream resumable = GenerationCheck.withCursors(stream, node.orElseThrow(), namesGeneration);
@@ -180,20 +215,6 @@ public final class Monitoring implements AutoCloseable {
                 .toList();
         return CompletableFuture.completedFuture(
                 Page.json(new JsonObject().with("name", user.rights().name()).with("rights", rights)));
-    }
-
-    private static CompletableFuture<AutoCloseable> refuse(HttpEvents events) {
-        events.end(refused().join());
-        return CompletableFuture.completedFuture(() -> {});
-    }
-
-    /** Otherwise a client without a certificate could do here what the port for clients refuses. */
-    private static CompletableFuture<Page> refused() {
-        return CompletableFuture.completedFuture(Page.error(
-                403,
-                "needs_tls",
-                "this port has no TLS, unlike the other ports of the node, so it gives no values and changes nothing:"
-                        + " set http.tls to true"));
     }
 
     private static Page file(String name, String contentType) {

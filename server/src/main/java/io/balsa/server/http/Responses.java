@@ -30,6 +30,7 @@ final class Responses {
         if (page.status() == HttpResponseStatus.UNAUTHORIZED.code()) {
             // Lets a browser ask for name and password.
             headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Balsa\", charset=\"UTF-8\"");
+            headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"Balsa\"");
         } else if (page.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()) {
             headers.set(HttpHeaderNames.RETRY_AFTER, "1");
         }
@@ -48,14 +49,9 @@ final class Responses {
                 EmptyHttpHeaders.INSTANCE);
     }
 
-    /** The present time as in a header. */
-    static String date() {
-        return DateFormatter.format(Date.from(SystemClock.INSTANCE.timeOfDay()));
-    }
-
     /** Adds the headers of every answer: its time, and those that keep a browser from using it in another way than it is meant. */
     static void addCommon(HttpHeaders headers) {
-        headers.set(HttpHeaderNames.DATE, date());
+        headers.set(HttpHeaderNames.DATE, DateFormatter.format(Date.from(SystemClock.INSTANCE.timeOfDay())));
         headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
         headers.set("X-Content-Type-Options", "nosniff");
         headers.set("Cross-Origin-Resource-Policy", "same-origin");

@@ -3,6 +3,7 @@ package io.balsa.server.http;
 import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
+import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.node.NodeUser;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -43,6 +44,8 @@ final class Users implements AutoCloseable {
 
     private static final int MOST_KNOWN = 1_000;
 
+    private static final Set<Right> LISTING_LOCKS = Set.of(Right.READ, Right.LOCK, Right.ADMINISTER);
+
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -70,6 +73,15 @@ final class Users implements AutoCloseable {
 
         NodeUser rights() {
             return rights;
+        }
+
+        /**
+         * Decides by the grants, since {@link NodeUser#require} would write a denial to the audit log at each scrape.
+         */
+        boolean mayListAllLocks() {
+            return rights.name().isEmpty()
+                    || rights.grants().stream()
+                            .anyMatch(grant -> grant.prefix().isEmpty() && LISTING_LOCKS.contains(grant.right()));
         }
 
         /** For pages that people look at: it gives up early. */

@@ -66,7 +66,7 @@ function entries(title, object) {
 
 const instancePanel = new Panel('instance', 'services-name', async (read, panel) => {
   const {name, id} = panel.item;
-  const {services, more} = await read(`/v1/services?name=${encodeURIComponent(name)}`);
+  const {services, more} = await read(`/v1/services?name=${encodeURIComponent(name)}&consistency=local`);
   const instance = services.find(other => other.id === id);
   panel.note(instance ? '' : more ? 'The instance is not among the first 100 of its service.' : 'The instance is no longer registered.');
   panel.fill(!instance ? [] : properties([

@@ -50,7 +50,8 @@ async function readFolder(read, prefix) {
   const readable = [...new Set(prefixesFor('read', 'write'))].sort();
   const below = readable.filter(other => other.startsWith(prefix));
   if (below.length > 0 && !readable.some(other => prefix.startsWith(other))) return {keys: [], folders: below, more: false};
-  return read(`/v1/keys?prefix=${encodeURIComponent(prefix)}&delimiter=${DELIMITER}&after=${encodeURIComponent(pageStarts.at(-1))}`);
+  const after = encodeURIComponent(pageStarts.at(-1));
+  return read(`/v1/keys?prefix=${encodeURIComponent(prefix)}&delimiter=${DELIMITER}&after=${after}&consistency=local`);
 }
 
 const keyList = new Part('keys', async (read, part) => {

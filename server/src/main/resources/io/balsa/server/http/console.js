@@ -326,7 +326,7 @@ function healthOf({status, checkFailure}) {
 
 const services = new Part('services', async (read, part) => {
   const name = element('services-name').value;
-  const found = await read(`/v1/services${name === '' ? '' : `?name=${encodeURIComponent(name)}`}`);
+  const found = await read(`/v1/services?consistency=local${name === '' ? '' : `&name=${encodeURIComponent(name)}`}`);
   part.fill(found.services.map(service => ({
     key: JSON.stringify([service.name, service.id]),
     cells: [

@@ -14,7 +14,6 @@ import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.server.support.PemTls;
-import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -140,15 +139,34 @@ class HttpTlsTest {
     }
 
     @Test
-    void plainTextIsToldTheWayOut() {
-        try (RawConnection connection = RawConnection.to(encrypted.addresses().get(0))) {
-            connection.send("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            assertThat(connection.rest()).startsWith("HTTP/1.1 400 ").contains("begin the address with https://");
+    void plainTextGetsOnlyProbesFromAPortForHttps() {
+        HttpApiClient client = HttpApiClient.of(encrypted.addresses().get(0));
+        assertThat(client.exchange(client.request("GET", "/livez", ""), HttpResponse.BodyHandlers.ofString())
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(List.of("/metrics", "/", "/v1/page", "/v1/value"))
+                .allSatisfy(path ->
+                        assertThat((String) client.get(path).get("error")).endsWith("begin the address with https://"));
+    }
+
+    @Test
+    void aCertificateNeedsNoCommonName() throws Exception {
+        Instant now = Instant.now();
+        // A blank common name counts as none.
+        CertificateAuthority.Issued nameless = CertificateAuthority.open(
+                        certificates.resolve("authority.pem"), certificates.resolve("authority-key.pem"))
+                .issueForClient(" ", now, now.plusSeconds(3600));
+        Files.writeString(certificates.resolve("nameless.pem"), nameless.certificate());
+        Files.writeString(certificates.resolve("nameless-key.pem"), nameless.key());
+        try (Monitoring port = open(certificates, true, tls)) {
+            SEEN.clear();
+            assertThat(get(port, "nameless", "/v1/value").statusCode()).isEqualTo(200);
+            assertThat(SEEN.take().certificateName()).isEmpty();
         }
     }
 
     @Test
-    void aPortWithoutTlsGivesNoMoreThanBefore() {
+    void aProxyOnLoopbackGetsListsButNoValuesInPlainText() {
         HttpApiClient client = HttpApiClient.of(plain.addresses().get(0));
         assertThat(client.get("/v1/page").status()).isEqualTo(200);
         assertThat(client.get("/v1/value").json()).containsEntry("code", "needs_tls");

@@ -131,8 +131,8 @@ class HttpUsersTest {
             } else {
                 HttpResponse<String> answer = send(route);
                 assertThat(answer.statusCode()).isEqualTo(401);
-                assertThat(answer.headers().firstValue("www-authenticate").orElseThrow())
-                        .startsWith("Basic ");
+                assertThat(answer.headers().allValues("www-authenticate"))
+                        .containsExactly("Basic realm=\"Balsa\", charset=\"UTF-8\"", "Bearer realm=\"Balsa\"");
                 assertThat(answer.body()).contains("\"code\":\"unauthenticated\"");
             }
         });
@@ -228,7 +228,7 @@ class HttpUsersTest {
     void aWatchEndsWhenItsTokenIsRevoked() {
         AtomicBoolean isRevoked = new AtomicBoolean();
         AtomicBoolean findsNoLeader = new AtomicBoolean(true);
-        Gate gate = new Gate(false);
+        Gate gate = new Gate(PortPolicy.PLAIN);
         gate.open(new Users(
                 client -> isRevoked.get()
                         ? CompletableFuture.failedFuture(

@@ -7,6 +7,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.support.FaultyNetwork;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarCluster;
+import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
@@ -23,21 +24,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each watch with {@code requireLeader=true}, on nodes that are cut off and on those that go on. */
+/** Each watch and list, on nodes that are cut off and on those that go on. */
 // A read from a connection can't be interrupted.
 @Timeout(value = TestTimeouts.TEST_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RequireLeaderIT {
     private static final String EVENT_SOURCE = "Accept: text/event-stream\r\n";
-    private static final String REQUIRED = "&requireLeader=true";
     private static final String WORKER = "w1";
 
+    private static Path home;
     private static JarCluster cluster;
     private static FaultyNetwork network;
 
     private final List<RawConnection> connections = new ArrayList<>();
+    private final List<JarProcess> commands = new ArrayList<>();
 
     @BeforeAll
     static void startTheCluster(@TempDir Path directory) {
+        home = directory;
         cluster = JarCluster.of(directory, 3);
         cluster.listWorker(WORKER);
         cluster.serveHttp();
@@ -53,6 +56,7 @@ class RequireLeaderIT {
     @AfterEach
     void heal() {
         connections.forEach(RawConnection::close);
+        commands.forEach(JarProcess::close);
         healTheNetwork();
     }
 
@@ -70,6 +74,10 @@ class RequireLeaderIT {
         for (String path : List.of("key?name=", "keys?prefix=", "lock?name=", "services?name=")) {
             watches.add(new Watch(path + role, lonely, connected));
         }
+        if (role.equals("follower")) {
+            commands.add(startWatch(lonely, "kv", role));
+            commands.add(startWatch(lonely, "service", role));
+        }
 
         for (String other : cluster.ids()) {
             network.cut(lonely, other);
@@ -78,12 +86,18 @@ class RequireLeaderIT {
         for (Watch watch : watches) {
             assertThat(watch.plain.rest()).contains("event: error", "has had no leader", "\"code\":\"unavailable\"");
             assertReconnects(watch.eventSource.rest());
-            assertThat(open(lonely, watch.path + REQUIRED, "").rest())
+            assertThat(open(lonely, watch.path, "").rest())
                     .startsWith("HTTP/1.1 503 ")
                     .contains("retry-after: 1", "node " + lonely + " has had no leader");
-            String again = open(lonely, watch.path + REQUIRED, watch.resuming()).rest();
+            String again = open(lonely, watch.path, watch.resuming()).rest();
             assertReconnects(again);
             assertThat(again).startsWith("HTTP/1.1 200 ").contains("\nid: " + watch.lastId + "\n");
+        }
+
+        HttpApiClient cutOff = HttpApiClient.of(cluster.httpAddress(lonely));
+        for (String list : List.of("/v1/keys?prefix=", "/v1/services?name=")) {
+            assertThat(cutOff.get(list + role).status()).isEqualTo(503);
+            assertThat(cutOff.get(list + role + "&consistency=local").status()).isEqualTo(200);
         }
 
         HttpApiClient majority = HttpApiClient.of(cluster.httpAddress(connected));
@@ -92,13 +106,48 @@ class RequireLeaderIT {
         change(majority, "PUT", "service?id=1&name=" + role, "{\"address\":\"changed\",\"ttl\":\"1h\"}");
         for (Watch watch : watches) {
             assertNextIsTheChange(watch.elsewhere);
-            assertNextIsTheChange(open(connected, watch.path + REQUIRED, watch.resuming()));
+            assertNextIsTheChange(open(connected, watch.path, watch.resuming()));
         }
+        // A command has learned the other nodes' addresses, and moves to them.
+        commands.forEach(command -> command.awaitLine(line -> line.contains("changed")));
 
         healTheNetwork();
         for (Watch watch : watches) {
-            assertNextIsTheChange(watch.withoutParameter);
-            assertNextIsTheChange(open(lonely, watch.path + REQUIRED, watch.resuming()));
+            assertNextIsTheChange(watch.optedOut);
+            assertNextIsTheChange(open(lonely, watch.path, watch.resuming()));
+        }
+    }
+
+    @Test
+    void aCommandTellsItsUserWhileItReachesNoLeader() {
+        commands.add(startWatch(WORKER, "kv", "outage"));
+        commands.add(startWatch(WORKER, "service", "outage"));
+        cluster.ids().forEach(from -> cluster.ids().forEach(to -> network.cut(from, to)));
+        commands.forEach(command -> await().until(() -> command.err().contains("no leader has responded")));
+        healTheNetwork();
+        commands.forEach(command -> await().until(() -> command.err().contains("a leader responds again")));
+    }
+
+    private static JarProcess startWatch(String node, String kind, String name) {
+        JarProcess command = JarProcess.start(
+                home,
+                List.of(kind, "watch", name, "--output=json", "--timeout=1m", "--cluster=" + cluster.address(node)));
+        command.awaitLine(line -> line.contains("\"list\""));
+        return command;
+    }
+
+    @Test
+    void aListHasTheWritesThatAnotherNodeHasAcknowledged() {
+        HttpApiClient leader = HttpApiClient.of(cluster.httpAddress(cluster.awaitLeader()));
+        HttpApiClient worker = HttpApiClient.of(cluster.httpAddress(WORKER));
+        for (int i = 1; i <= 20; i++) {
+            change(leader, "PUT", "key?name=listed/" + i + "/k", "{\"value\":\"v\"}");
+            assertThat((List<?>)
+                            worker.get("/v1/keys?prefix=listed/&delimiter=/").get("folders"))
+                    .hasSize(i);
+            change(leader, "PUT", "service?name=listed&id=" + i, "{\"address\":\"a\",\"ttl\":\"1h\"}");
+            assertThat((List<?>) worker.get("/v1/services?name=listed").get("services"))
+                    .hasSize(i);
         }
     }
 
@@ -114,18 +163,18 @@ class RequireLeaderIT {
         final String path;
         final RawConnection plain;
         final RawConnection eventSource;
-        final RawConnection withoutParameter;
+        final RawConnection optedOut;
         final RawConnection elsewhere;
         final String lastId;
 
         Watch(String path, String lonely, String connected) {
             this.path = path;
-            plain = open(lonely, path + REQUIRED, "");
-            eventSource = open(lonely, path + REQUIRED, EVENT_SOURCE);
-            withoutParameter = open(lonely, path, "");
-            elsewhere = open(connected, path + REQUIRED, "");
+            plain = open(lonely, path, "");
+            eventSource = open(lonely, path, EVENT_SOURCE);
+            optedOut = open(lonely, path + "&requireLeader=false", "");
+            elsewhere = open(connected, path, "");
             lastId = next(eventSource).get("id");
-            List.of(plain, withoutParameter, elsewhere).forEach(RequireLeaderIT::next);
+            List.of(plain, optedOut, elsewhere).forEach(RequireLeaderIT::next);
         }
 
         String resuming() {

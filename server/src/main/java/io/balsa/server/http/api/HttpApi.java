@@ -68,8 +68,8 @@ public final class HttpApi {
             list("/v1/lock", Inputs.of("name"), (node, client, request) -> lock(client, request.parameter("name"))),
             list(
                     "/v1/services",
-                    Inputs.NONE.optional("name", "tag", "version", "healthyOnly"),
-                    (node, client, request) -> services(client, request)),
+                    Inputs.NONE.optional("name", "tag", "version", "healthyOnly", "consistency"),
+                    HttpApi::services),
             PrometheusPage.ROUTE,
             page("/v1/leaders", Inputs.NONE, (node, client, request) -> LeadersPage.of(node)));
 
@@ -140,19 +140,20 @@ public final class HttpApi {
                 lock.version()));
     }
 
-    /** From the state of this node, so that it also answers without a leader. */
-    private static Map<String, Object> services(StateClient client, ApiRequest request) {
+    private static Map<String, Object> services(CoordinationNode node, StateClient client, ApiRequest request) {
         String name = request.parameter("name", Services.ALL);
         String tag = request.parameter("tag", "");
         InstanceFilter filter = InstanceFilter.any()
                 .withTags(tag.isEmpty() ? List.of() : List.of(tag))
                 .withVersion(request.parameter("version", ""))
                 .withHealthyOnly(request.isTrue("healthyOnly"));
+        ReadConsistency consistency = HttpValues.consistency(request, ListConsistency.ofService(node, name));
         List<RegisteredService> services = new ArrayList<>();
         Optional<ServiceInstance> last = Optional.empty();
         do {
-            ServicePage page = client.servicePageAsync(name, last, MOST + 1, ReadConsistency.LOCAL)
-                    .join();
+            ServicePage page =
+                    client.servicePageAsync(name, last, MOST + 1, consistency).join();
+            consistency = ListConsistency.after(consistency);
             page.services().stream()
                     .filter(service -> filter.matches(service.instance().withStatus(service.status())))
                     .forEach(services::add);

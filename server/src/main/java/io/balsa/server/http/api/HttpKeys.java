@@ -11,11 +11,13 @@ import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.StateClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** The requests of the HTTP port for several keys. */
@@ -34,7 +36,7 @@ final class HttpKeys {
                     Inputs.NONE
                             .optionalOrEmpty("prefix", "after")
                             .optional("delimiter", "from", "before", "limit", "valueBytes", "revision", "consistency"),
-                    NodePage.large(HttpKeys::memoryOf, true, (node, client, request) -> list(client, request))),
+                    NodePage.large(HttpKeys::memoryOf, true, HttpKeys::list)),
             new Served("DELETE", KEYS, false, Inputs.of("prefix"), HttpKeys::delete),
             new Served(
                     "GET",
@@ -65,11 +67,7 @@ final class HttpKeys {
         return (int) Math.min(Integer.MAX_VALUE, request.number("valueBytes", VALUE_BYTES));
     }
 
-    /**
-     * Reads keys from the state of this node, unless the client wants another consistency. So the page costs the other nodes nothing, and also
-     * answers without a leader.
-     */
-    private static Page list(StateClient client, ApiRequest request) {
+    private static Page list(CoordinationNode node, StateClient client, ApiRequest request) {
         long revision = request.number("revision", 0);
         int valueBytes = valueBytes(request);
         KeyRange range = range(request)
@@ -77,11 +75,13 @@ final class HttpKeys {
                 .first(limit(request))
                 .atRevision(revision);
         // This node may not have reached a revision that another one has shown.
-        ReadConsistency consistency =
-                HttpValues.consistency(request, revision == 0 ? ReadConsistency.LOCAL : ReadConsistency.LINEARIZABLE);
+        ReadConsistency consistency = HttpValues.consistency(
+                request, revision == 0 ? ListConsistency.ofKeys(node) : ReadConsistency.LINEARIZABLE);
         KeyRange wanted = valueBytes == 0 ? range : range.withValuesUpTo(valueBytes);
-        Function<KeyRange, KeyPage> read =
-                keys -> client.keyValues().pageAsync(keys, consistency).join();
+        AtomicReference<ReadConsistency> next = new AtomicReference<>(consistency);
+        Function<KeyRange, KeyPage> read = keys -> client.keyValues()
+                .pageAsync(keys, next.getAndUpdate(ListConsistency::after))
+                .join();
         String delimiter = request.parameter("delimiter", "");
         return Page.json(
                 delimiter.isEmpty()

@@ -67,8 +67,9 @@ final class HttpValues {
 
     /** How new an answer must be. */
     static ReadConsistency consistency(ApiRequest request, ReadConsistency otherwise) {
-        String wanted = request.parameter("consistency", KeyJson.name(otherwise));
+        String wanted = request.parameter("consistency", "");
         return switch (wanted) {
+            case "" -> otherwise;
             case "linearizable" -> ReadConsistency.LINEARIZABLE;
             case "lease" -> ReadConsistency.LEASE;
             case "local" -> ReadConsistency.LOCAL;

@@ -1,0 +1,64 @@
+package io.balsa.server.http;
+
+import io.balsa.raft.tls.TlsOptions;
+import java.util.Optional;
+
+/**
+ * Decides what a connection must have for each kind of page, so that the HTTP port is no way around the TLS of its
+ * node. Probes are open to all connections.
+ *
+ * @param tls of the node; empty if its connections are in plain text
+ * @param isHttpsOnly the setting {@code http.tls}
+ */
+record PortPolicy(Optional<TlsOptions> tls, boolean isHttpsOnly) {
+    /** A node without TLS. */
+    static final PortPolicy PLAIN = new PortPolicy(Optional.empty(), false);
+
+    /** What a page reveals. */
+    enum Content {
+        /** Metrics without the names of locks. */
+        NUMBERS,
+
+        /** The console, and the lists of members, locks and services. */
+        NAMES,
+
+        /** Values of keys, watches, and all changes. */
+        VALUES
+    }
+
+    boolean servesHttps() {
+        return isHttpsOnly || hasClusterKey();
+    }
+
+    private boolean hasClusterKey() {
+        return false;
+    }
+
+    boolean allows(Protection connection, Content content) {
+        if (connection.isEncrypted() || tls.isEmpty()) {
+            return true;
+        }
+        return switch (content) {
+            case NUMBERS -> !isHttpsOnly;
+            case NAMES -> !servesHttps() && connection == Protection.LOOPBACK;
+            case VALUES -> false;
+        };
+    }
+
+    /** Whether the client must be a user of the cluster, so that it is rejected while there are none. */
+    boolean needsUser(Protection connection) {
+        return connection == Protection.TLS
+                && (hasClusterKey() || tls.orElseThrow().clientsNeedCertificate());
+    }
+
+    /** The response to a request that is not {@linkplain #allows allowed}. */
+    Page rejection() {
+        return Page.error(
+                403,
+                "needs_tls",
+                servesHttps()
+                        ? "this node serves this request only with TLS: begin the address with https://"
+                        : "this port has no TLS, unlike the other ports of the node, so it does not serve this request:"
+                                + " set http.tls to true");
+    }
+}

@@ -650,6 +650,7 @@
               <include>io/balsa/raft/port/StorageException.java</include>
               <include>io/balsa/raft/port/Transport.java</include>
               <include>io/balsa/raft/storage/EncryptionKey*.java</include>
+              <include>io/balsa/raft/tls/InsecureMode.java</include>
               <include>io/balsa/raft/tls/TlsFileException.java</include>
               <include>io/balsa/raft/tls/TlsOptions.java</include>
               <include>io/balsa/statemachine/CoordinationStateMachine.java</include>

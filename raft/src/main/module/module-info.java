@@ -3,6 +3,7 @@ module io.balsa.raft {
     requires com.google.protobuf;
     requires io.netty.buffer;
     requires io.netty.common;
+    requires io.netty.handler;
     requires io.netty.transport;
     // Reads the names in certificates.
     requires java.naming;
@@ -11,8 +12,6 @@ module io.balsa.raft {
     requires org.slf4j;
     // Tells garbage from the rest of the heap.
     requires static java.management;
-    // Of TLS. A module that uses TlsOptions requires it too.
-    requires static io.netty.handler;
     // Of nodes on Linux.
     requires static io.netty.transport.classes.epoll;
     // Only for GroupMetrics.

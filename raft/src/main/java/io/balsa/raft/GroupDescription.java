@@ -10,16 +10,19 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;
+import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.pools.RetryingExecutor;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.log.LogKinds;
+import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.raft.workers.WorkerPool;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,9 +43,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
 
     final NodeId id;
     final NodeSettings settings;
-    Optional<TlsOptions> tls = Optional.empty();
     Duration requestTimeout = REQUEST_TIMEOUT;
-    boolean acceptsClientCertificates;
     boolean hasQuickState;
     int applicationVersion;
     OptionalInt maxConnections = OptionalInt.empty();
@@ -163,11 +164,40 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     }
 
     /**
-     * Encrypts all connections between members by TLS, and demands a certificate of each. All members need it. Default: plain text.
-     * The start fails with a {@link io.balsa.raft.tls.TlsFileException} if a file can't be used.
+     * Encrypts all connections between members by TLS, and demands a certificate of each. All members need it, usually
+     * as {@link TlsOptions#clusterKey}. Default: plain text, which is allowed only on loopback, or with {@link
+     * #insecure()}. The start fails with a {@link io.balsa.raft.tls.TlsFileException} if a file can't be used.
      */
     public B tls(TlsOptions options) {
-        tls = Optional.of(options);
+        settings.security.tls = Optional.of(options);
+        return self();
+    }
+
+    /**
+     * Lets the node listen beyond loopback without {@link #tls}, where anyone who reaches it can read and change
+     * everything. Without either, such a node refuses to start. The environment variable {@code BALSA_INSECURE=true}
+     * does the same.
+     */
+    public B insecure() {
+        return insecure(InsecureMode.OPEN);
+    }
+
+    /**
+     * Like {@link #insecure()}; or, together with {@link #tls}, one of the steps by which a running cluster moves from
+     * plain text to TLS.
+     */
+    public B insecure(InsecureMode mode) {
+        settings.security.insecure = Optional.of(mode);
+        return self();
+    }
+
+    /**
+     * Lets certificates of your own CA count as those of nodes if they are valid for servers, and have one of these as
+     * their common name or as a host. Those with this node's own subject, or with a member's ID or host, always count.
+     * A cluster key needs no names.
+     */
+    public B nodeNames(String... names) {
+        settings.security.addNodeNames(List.of(names));
         return self();
     }
 
@@ -175,11 +205,11 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      * With {@link #tls}, lets a {@link RaftGroupClient} connect with a client certificate of the CA. It may propose and query, but not change the
      * members or the leader, take a backup, or act as a member. Default: every connection needs a certificate like those of the members.
      *
-     * <p>The certificate's extended key usage must be {@code clientAuth} alone: any other certificate of the CA counts as a member's. Together with
-     * {@link TlsOptions#withAnonymousClients}, a client needs no certificate.
+     * <p>A file from {@code balsa key client} has such a certificate. Together with {@link
+     * TlsOptions#withAnonymousClients}, a client needs none, which beyond loopback also takes {@link #insecure()}.
      */
     public B acceptClientCertificates() {
-        acceptsClientCertificates = true;
+        settings.security.clientsAmongNodes = true;
         return self();
     }
 
@@ -292,6 +322,11 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         }
         LogKinds.requireAvailable(settings.logStorage);
         return members;
+    }
+
+    /** See {@link io.balsa.raft.assembly.NodeSecurity#open}. */
+    Tls openTls(Map<NodeId, HostAndPort> members) {
+        return settings.security.open(settings, members.get(id), List.of());
     }
 
     /** Adds the {@link #rpcTimeout} to the limits of a connection on which this node is a client of another. */

@@ -9,7 +9,6 @@ import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.heap.FullHeap;
-import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.client.NettyRaftService;
@@ -71,13 +70,11 @@ record GroupPort(
     static GroupPort open(
             GroupDescription<?> description,
             NodeIdentity identity,
+            Tls tls,
             NetworkThreads threads,
             Consumer<Runnable> beforeSync,
             OpenParts parts) {
         Executor callbacks = description.callbacks(parts);
-        Tls ofNode = Tls.openForNode(
-                description.tls, HostAndPort.parse(identity.clientAddress()).host());
-        Tls tls = description.acceptsClientCertificates ? ofNode.admittingClients() : ofNode;
         HeapBounds heap = HeapBounds.ofThisProcess();
         MemoryBudget memory = heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes()));
         ClientCapacity capacity = ClientCapacity.ofGroups(memory, tls);

@@ -32,6 +32,7 @@ import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.network.client.NettyRaftService;
 import io.balsa.raft.network.client.ServiceConnectionLimits;
 import io.balsa.raft.network.connection.NetworkThreads;
+import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.peer.NettyGroupTransports;
 import io.balsa.raft.network.wire.ClientPurpose;
 import io.balsa.raft.node.RaftHost;
@@ -154,6 +155,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         this.settings = description.settings;
         // Checked first, so that a wrong option opens nothing.
         RaftOptions options = description.checkedOptions(defaults());
+        Tls tls = description.openTls(members);
         this.parts = parts;
         this.eachGroup = description.eachGroup;
         HostAndPort own = members.get(description.id);
@@ -164,7 +166,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         settings.dataDirectory().ifPresent(path -> parts.keep("lock of the groups", DataDirectory.lockGroups(path)));
         NodeIdentity identity = data.identity(own.toString());
         NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofHost(description.id.value()));
-        port = GroupPort.open(description, identity, threads, action -> {}, parts);
+        port = GroupPort.open(description, identity, tls, threads, action -> {}, parts);
         transports = parts.keep(
                 "connections",
                 new NettyGroupTransports(

@@ -687,18 +687,19 @@ public final class RaftGroup<M> implements AutoCloseable {
             // Checked first, so that a wrong setting opens nothing.
             Map<NodeId, HostAndPort> members = checkedMembers();
             RaftOptions options = checkedOptions(HeapBounds.ofThisProcess().raftOptions());
-            Supplier<Tls> ofPeers = () -> Tls.openForNode(tls, members.get(id).host());
+            Tls tls = openTls(members);
             return UsedStates.start(
                     newReplica.get(),
                     replica -> OpenParts.create(
                             "node " + id,
-                            parts -> start(new NodeParts(settings, parts, ofPeers), replica, members, options)));
+                            parts -> start(new NodeParts(settings, parts, () -> tls), replica, members, options, tls)));
         }
 
         private RaftGroup<M> start(
-                NodeParts parts, Replica<M> replica, Map<NodeId, HostAndPort> members, RaftOptions options) {
+                NodeParts parts, Replica<M> replica, Map<NodeId, HostAndPort> members, RaftOptions options, Tls tls) {
             NodeIdentity identity = parts.identity(members.get(id).toString());
-            GroupPort port = GroupPort.open(this, identity, parts.threads(), parts.runner()::beforeSync, parts.all());
+            GroupPort port =
+                    GroupPort.open(this, identity, tls, parts.threads(), parts.runner()::beforeSync, parts.all());
             GroupAssembly<M> assembly = new GroupAssembly<>(
                     this, identity.nodeId(), settings.dataDirectory(), port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, transportLimits, port.tls());

@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.raft.assembly.UnprotectedNodeException;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.demo.Terminal;
@@ -237,7 +238,13 @@ public final class Balsa {
             e.printStackTrace(err);
             return ExitCode.FAILURE.code();
         }
-        printError(err, e.getMessage());
+        if (e instanceof UnprotectedNodeException) {
+            // Its further lines are settings to paste.
+            printError(err, e.getMessage().lines().findFirst().orElseThrow());
+            e.getMessage().lines().skip(1).map(PrintableText::of).forEach(err::println);
+        } else {
+            printError(err, e.getMessage());
+        }
         return exitCode.get().code();
     }
 

@@ -24,6 +24,7 @@ import io.balsa.server.command.offline.BackupCommand;
 import io.balsa.server.command.offline.CertificatesCommand;
 import io.balsa.server.command.offline.DataCommand;
 import io.balsa.server.command.offline.HistoryCommand;
+import io.balsa.server.command.offline.KeyCommand;
 import io.balsa.server.command.offline.LogCommand;
 import io.balsa.server.command.offline.RecoverCommand;
 import io.balsa.server.command.offline.SimulateCommand;
@@ -68,6 +69,7 @@ final class CommandTree {
             HostCommand.class,
             UserCommand.class,
             RoleCommand.class,
+            KeyCommand.class,
             CertificatesCommand.class,
             LeaderCommand.class,
             HistoryCommand.class,

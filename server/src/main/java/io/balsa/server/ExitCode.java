@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.lock.LockNotAcquiredException;
+import io.balsa.raft.assembly.UnprotectedNodeException;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
@@ -66,7 +67,7 @@ public enum ExitCode {
             return Optional.of(failure.exitCode());
         } else if (NewerDataException.in(e).isPresent()) {
             return Optional.of(DATA_NEWER);
-        } else if (e instanceof TlsFileException) {
+        } else if (e instanceof TlsFileException || e instanceof UnprotectedNodeException) {
             return Optional.of(CONFIGURATION);
         } else if (e instanceof CompactedException) {
             return Optional.of(NOT_FOUND);

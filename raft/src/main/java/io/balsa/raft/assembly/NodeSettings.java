@@ -29,6 +29,7 @@ import java.util.function.UnaryOperator;
  */
 public final class NodeSettings {
     public final NodeId id;
+    public final NodeSecurity security = new NodeSecurity();
     public String clusterId;
     public LogStorageKind logStorage = LogStorageKind.SEGMENT;
     public EncryptionKeys encryption = EncryptionKeys.NONE;

@@ -11,17 +11,29 @@ import java.util.Optional;
  * @param isMember whether it is a member of the cluster, so that the rights of its user were checked there
  * @param credentials empty if it has sent none
  * @param isForwarded whether it is a member that forwards the requests of one client. Then {@code host} is the address of that client
+ * @param needsUser whether it is admitted only as a user, and so not at all while the cluster has none
  */
 public record ClientIdentity(
         String host,
         Optional<String> certificateName,
         boolean isMember,
         Optional<Credentials> credentials,
-        boolean isForwarded) {
+        boolean isForwarded,
+        boolean needsUser) {
     public ClientIdentity {
         Objects.requireNonNull(host, "host");
         Objects.requireNonNull(certificateName, "certificateName");
         Objects.requireNonNull(credentials, "credentials");
+    }
+
+    /** A client that may do everything while the cluster has no users. */
+    public ClientIdentity(
+            String host,
+            Optional<String> certificateName,
+            boolean isMember,
+            Optional<Credentials> credentials,
+            boolean isForwarded) {
+        this(host, certificateName, isMember, credentials, isForwarded, false);
     }
 
     /** A client that sends its own requests. */
@@ -38,5 +50,10 @@ public record ClientIdentity(
     /** A member of the cluster. */
     public static ClientIdentity member(String host) {
         return new ClientIdentity(host, Optional.empty(), true, Optional.empty());
+    }
+
+    /** The same client, which is admitted only as a user. */
+    public ClientIdentity onlyAsUser() {
+        return new ClientIdentity(host, certificateName, isMember, credentials, isForwarded, true);
     }
 }

@@ -1,9 +1,6 @@
 package io.balsa.raft.tls;
 
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -13,6 +10,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
@@ -20,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * A small certificate authority for one cluster. It signs certificates for nodes and clients by ECDSA with the curve P-256. The JDK signs
@@ -30,7 +27,6 @@ public final class CertificateAuthority {
     private static final byte[] ECDSA_WITH_SHA_256 = Der.sequence(Der.identifier("1.2.840.10045.4.3.2"));
     private static final byte[] SERVERS = Der.identifier("1.3.6.1.5.5.7.3.1");
     private static final byte[] CLIENTS = Der.identifier("1.3.6.1.5.5.7.3.2");
-    private static final Pattern IPV4_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
     private static final int BYTES_IN_LINE = 48;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -39,16 +35,14 @@ public final class CertificateAuthority {
 
     private static final byte[] SIGNS_HANDSHAKES = Der.bits(7, new byte[] {(byte) 0x80});
 
-    private final byte[] name;
-    private final PublicKey publicKey;
-    private final PrivateKey key;
-    private final byte[] certificate;
+    private static final String SUBJECT_KEY_IDENTIFIER = "2.5.29.14";
 
-    private CertificateAuthority(byte[] name, PublicKey publicKey, PrivateKey key, byte[] certificate) {
-        this.name = name;
-        this.publicKey = publicKey;
-        this.key = key;
+    private final X509Certificate certificate;
+    private final PrivateKey key;
+
+    private CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         this.certificate = certificate;
+        this.key = key;
     }
 
     /** A certificate and its private key, both as the text of a PEM file. */
@@ -65,10 +59,10 @@ public final class CertificateAuthority {
         byte[] extensions = Der.sequence(
                 extension("2.5.29.19", true, Der.sequence(Der.yes(), Der.integer(BigInteger.ZERO))),
                 extension("2.5.29.15", true, SIGNS_CERTIFICATES),
-                extension("2.5.29.14", false, Der.octets(keyId(pair.getPublic()))));
+                extension(SUBJECT_KEY_IDENTIFIER, false, Der.octets(keyId(pair.getPublic()))));
         byte[] certificate =
                 sign(pair.getPrivate(), subject, subject, pair.getPublic(), extensions, notBefore, notAfter);
-        return new CertificateAuthority(subject, pair.getPublic(), pair.getPrivate(), certificate);
+        return new CertificateAuthority(PemFiles.parse(pem("CERTIFICATE", certificate)), pair.getPrivate());
     }
 
     /**
@@ -79,26 +73,34 @@ public final class CertificateAuthority {
     public static CertificateAuthority open(Path certificateFile, Path keyFile) {
         X509Certificate certificate = PemFiles.certificates(certificateFile).get(0);
         PrivateKey key = PemFiles.key(keyFile, certificate.getPublicKey(), certificateFile);
+        return of(certificate, certificateFile, key, keyFile);
+    }
+
+    /** @throws TlsFileException if the certificate and its key can't sign */
+    static CertificateAuthority of(X509Certificate certificate, Path certificateFile, PrivateKey key, Path keyFile) {
         if (!key.getAlgorithm().equals("EC")) {
-            throw new TlsFileException(keyFile, "is not a key for ECDSA, which this command signs with", null);
+            throw new TlsFileException(keyFile, "is not a key for ECDSA, which Balsa signs with", null);
         }
         if (certificate.getBasicConstraints() < 0) {
             throw new TlsFileException(certificateFile, "is not the certificate of an authority", null);
         }
-        try {
-            return new CertificateAuthority(
-                    certificate.getSubjectX500Principal().getEncoded(),
-                    certificate.getPublicKey(),
-                    key,
-                    certificate.getEncoded());
-        } catch (GeneralSecurityException e) {
-            throw new TlsFileException(certificateFile, "can't be used: " + e, e);
+        if (CertificateDates.remaining(certificate).isNegative()) {
+            throw new TlsFileException(
+                    certificateFile,
+                    "expired on " + CertificateDates.lastDay(certificate) + "; create a new one",
+                    null);
         }
+        return new CertificateAuthority(certificate, key);
     }
 
     /** The certificate and the private key of the authority. */
     public Issued own() {
-        return new Issued(pem("CERTIFICATE", certificate), pem("PRIVATE KEY", key.getEncoded()));
+        return new Issued(pem(certificate), pem("PRIVATE KEY", key.getEncoded()));
+    }
+
+    /** When the authority expires. No certificate that it issues is valid for longer. */
+    public Instant notAfter() {
+        return certificate.getNotAfter().toInstant();
     }
 
     /**
@@ -123,15 +125,18 @@ public final class CertificateAuthority {
     private Issued issue(String subject, List<byte[]> extensions, Instant notBefore, Instant notAfter) {
         KeyPair pair = newKey();
         extensions.add(extension("2.5.29.15", true, SIGNS_HANDSHAKES));
-        extensions.add(extension("2.5.29.35", false, Der.sequence(Der.tagged(0, false, keyId(publicKey)))));
+        // Verifiers find the issuer by the identifier in its certificate, which each tool computes in its own way.
+        byte[] wrappedId = certificate.getExtensionValue(SUBJECT_KEY_IDENTIFIER);
+        byte[] issuerId = wrappedId == null ? keyId(certificate.getPublicKey()) : Der.content(Der.content(wrappedId));
+        extensions.add(extension("2.5.29.35", false, Der.sequence(Der.tagged(0, false, issuerId))));
         byte[] signed = sign(
                 key,
-                name,
+                certificate.getSubjectX500Principal().getEncoded(),
                 commonName(subject),
                 pair.getPublic(),
                 Der.sequence(extensions.toArray(byte[][]::new)),
                 notBefore,
-                notAfter);
+                notAfter.isAfter(notAfter()) ? notAfter() : notAfter);
         return new Issued(
                 pem("CERTIFICATE", signed), pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
     }
@@ -195,18 +200,15 @@ public final class CertificateAuthority {
 
     /** One name of the extension with the hosts of a server. */
     static byte[] host(String host) {
-        if (host.contains(":") || IPV4_ADDRESS.matcher(host).matches()) {
-            return Der.tagged(7, false, address(host));
-        }
-        return Der.tagged(2, false, host.getBytes(StandardCharsets.US_ASCII));
+        return CertificateHosts.encode(host)
+                .orElseThrow(() -> new IllegalArgumentException("'" + host + "' is not a host name or IP address"));
     }
 
-    private static byte[] address(String literal) {
+    static String pem(X509Certificate certificate) {
         try {
-            // Literals are not looked up.
-            return InetAddress.getByName(literal).getAddress();
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("'" + literal + "' is not an IP address", e);
+            return pem("CERTIFICATE", certificate.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a certificate that was parsed can't be encoded", e);
         }
     }
 

@@ -43,17 +43,25 @@ final class CertificateCheck extends X509ExtendedTrustManager {
         this.clients = clients;
     }
 
-    /** Whether the certificate of a client, which was shown in a handshake that is done, is valid. */
+    /** Whether the certificate of a client, which was shown in a handshake that is done, is valid now. */
     boolean isTrusted(X509Certificate[] chain) {
-        if (clients != Clients.ALL) {
-            return true;
-        }
         try {
-            checkDates(chain);
-            rules.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            checkAgain(chain);
             return true;
         } catch (CertificateException e) {
             return false;
+        }
+    }
+
+    /**
+     * Checks the certificate of a client after a handshake, which may have resumed an old session without any check.
+     */
+    void checkAgain(X509Certificate[] chain) throws CertificateException {
+        checkDates(chain);
+        try {
+            rules.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        } catch (CertificateException e) {
+            throw untrusted(chain, e);
         }
     }
 

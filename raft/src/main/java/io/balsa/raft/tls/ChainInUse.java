@@ -27,7 +27,7 @@ final class ChainInUse {
     static List<Link> of(TlsOptions options, List<X509Certificate> presented, List<X509Certificate> trusted) {
         Map<X509Certificate, Path> files = new LinkedHashMap<>();
         presented.forEach(
-                certificate -> files.put(certificate, options.certificate().orElseThrow()));
+                certificate -> files.put(certificate, options.certificate().orElse(options.authority())));
         Set<X509Certificate> visited = new HashSet<>();
         Optional<X509Certificate> next = Optional.of(presented.get(0));
         // A root is its own issuer.

@@ -92,6 +92,13 @@ final class Der {
         return Arrays.copyOfRange(sequence, start, rest.position() + length);
     }
 
+    /** An encoded value without its tag and length. */
+    static byte[] content(byte[] value) {
+        ByteBuffer rest = ByteBuffer.wrap(value);
+        int length = readLength(rest);
+        return Arrays.copyOfRange(value, rest.position(), rest.position() + length);
+    }
+
     /** Reads what precedes the content of a value. */
     private static int readLength(ByteBuffer rest) {
         rest.get(); // The tag.

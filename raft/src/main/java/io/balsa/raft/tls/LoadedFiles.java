@@ -9,6 +9,8 @@ import java.security.KeyStoreException;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,23 +26,47 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * The content of the files of {@link TlsOptions} at one time.
  *
  * @param own the certificate of this process; empty if it has none
- * @param chain that certificate and its CAs, in the order of expiry
+ * @param isSelfIssued whether this process has issued that certificate from a cluster key, and renews it
+ * @param chain the certificates that an operator renews: that one and its CAs, in the order of expiry
  * @param general for connections that this process opens, and those of its clients
  * @param ofNodes for connections that only nodes may open
  * @param clients checks the certificates of clients
  */
 record LoadedFiles(
         Optional<X509Certificate> own,
+        boolean isSelfIssued,
         List<ChainInUse.Link> chain,
         SSLContext general,
         SSLContext ofNodes,
         CertificateCheck clients) {
-    /** @throws TlsFileException if a file can't be used */
-    static LoadedFiles read(TlsOptions options) {
-        List<X509Certificate> authorities = PemFiles.certificates(options.authority());
-        Optional<List<X509Certificate>> chain = options.certificate().map(PemFiles::certificates);
-        KeyManager[] keys = chain.map(certificates -> new KeyManager[] {own(options, certificates)})
-                .orElseGet(() -> new KeyManager[0]);
+    /** What a node writes into the certificate that it issues itself from a cluster key. */
+    record Subject(String id, List<String> hosts) {}
+
+    /**
+     * @param node empty for a client
+     * @throws TlsFileException if a file can't be used
+     */
+    static LoadedFiles read(TlsOptions options, Optional<Subject> node, Instant now) {
+        if (!options.isClusterKey()) {
+            List<X509Certificate> authorities = PemFiles.certificates(options.authority());
+            return of(
+                    options,
+                    authorities,
+                    options.certificate().map(file -> own(options, PemFiles.certificates(file))),
+                    false);
+        }
+        ClusterKey key = ClusterKey.read(options.authority());
+        if (node.isEmpty() && !key.isWhole()) {
+            return of(options, key.authorities(), key.client(), false);
+        }
+        Subject subject = node.orElseGet(() -> new Subject(ClusterKey.NODE_NAME, List.of()));
+        return of(options, key.authorities(), Optional.of(key.issueForNode(subject.id(), subject.hosts(), now)), true);
+    }
+
+    private static LoadedFiles of(
+            TlsOptions options, List<X509Certificate> authorities, Optional<OwnCertificate> own, boolean isSelfIssued) {
+        Optional<List<X509Certificate>> chain = own.map(OwnCertificate::chain);
+        KeyManager[] keys = own.stream().toArray(KeyManager[]::new);
         try {
             X509ExtendedTrustManager rules = rules(authorities);
             CertificateCheck clients = new CertificateCheck(
@@ -49,7 +75,9 @@ record LoadedFiles(
                     options.clientsNeedCertificate() ? CertificateCheck.Clients.TRUSTED : CertificateCheck.Clients.ALL);
             return new LoadedFiles(
                     chain.map(certificates -> certificates.get(0)),
-                    chain.map(presented -> ChainInUse.of(options, presented, authorities))
+                    isSelfIssued,
+                    chain.map(presented -> ChainInUse.of(
+                                    options, isSelfIssued ? authorities.subList(0, 1) : presented, authorities))
                             .orElse(List.of()),
                     context(keys, clients),
                     context(keys, new CertificateCheck(rules, options.authority(), CertificateCheck.Clients.NODES)),
@@ -57,6 +85,16 @@ record LoadedFiles(
         } catch (GeneralSecurityException e) {
             throw new TlsFileException(options.authority(), "can't be used: " + e, e);
         }
+    }
+
+    /** Whether the self-issued certificate is past a third of its life, or the clock was set back before its start. */
+    boolean needsRenewal(Instant now) {
+        if (!isSelfIssued) {
+            return false;
+        }
+        Instant begin = own.orElseThrow().getNotBefore().toInstant();
+        Duration life = Duration.between(begin, own.orElseThrow().getNotAfter().toInstant());
+        return now.isBefore(begin) || now.isAfter(begin.plus(life.dividedBy(3)));
     }
 
     /** The certificates of the chain that should be replaced now, the most urgent first. */
@@ -104,7 +142,8 @@ record LoadedFiles(
     private static SSLContext context(KeyManager[] keys, CertificateCheck check) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys, new TrustManager[] {check}, null);
-        // A resumed session skips the check of certificates. One second is the shortest time that the JDK knows.
+        // A resumed session skips the check of certificates, so TlsContext checks those of clients after the handshake.
+        // One second is the shortest time that the JDK knows.
         context.getClientSessionContext().setSessionTimeout(1);
         context.getServerSessionContext().setSessionTimeout(1);
         return context;

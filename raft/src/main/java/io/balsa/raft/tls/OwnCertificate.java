@@ -25,6 +25,10 @@ final class OwnCertificate extends X509ExtendedKeyManager {
         this.key = key;
     }
 
+    List<X509Certificate> chain() {
+        return chain;
+    }
+
     /** The provider asks for each type of key that the other side supports. */
     private String choose(String... keyTypes) {
         String own = chain.get(0).getPublicKey().getAlgorithm();

@@ -17,6 +17,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -38,31 +39,61 @@ final class PemFiles {
 
     /** All certificates of a file, in its order. There is at least one. */
     static List<X509Certificate> certificates(Path file) {
-        String text = read(file);
-        int begin = text.indexOf(CERTIFICATE);
-        if (begin < 0) {
+        return certificates(file, read(file));
+    }
+
+    /** Ignores keys and other text between the certificates (RFC 7468, section 2). */
+    static List<X509Certificate> certificates(Path file, String text) {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (int begin = text.indexOf(CERTIFICATE); begin >= 0; begin = text.indexOf(CERTIFICATE, begin + 1)) {
+            try {
+                certificates.add(parse(text.substring(begin)));
+            } catch (IllegalArgumentException e) {
+                throw new TlsFileException(file, "has a damaged certificate: " + e.getMessage(), e);
+            }
+        }
+        if (certificates.isEmpty()) {
             throw new TlsFileException(
                     file, "has no certificate; expected a PEM file with a line '" + CERTIFICATE + "'", null);
         }
+        return List.copyOf(certificates);
+    }
+
+    /** @throws IllegalArgumentException if the text does not begin with a certificate */
+    static X509Certificate parse(String text) {
         try {
-            byte[] bytes = text.substring(begin).getBytes(StandardCharsets.ISO_8859_1);
-            return CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(bytes))
-                    .stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
+            return (X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
         } catch (CertificateException e) {
-            throw new TlsFileException(file, "has a damaged certificate: " + e.getMessage(), e);
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
     /** The private key of a file, which must belong to a certificate. */
     static PrivateKey key(Path file, PublicKey publicKey, Path certificateFile) {
-        Matcher matcher = KEY.matcher(read(file));
-        if (!matcher.find()) {
-            throw new TlsFileException(
-                    file, "has no private key; expected a PEM file with a line '-----BEGIN PRIVATE KEY-----'", null);
+        return key(file, read(file), publicKey, certificateFile);
+    }
+
+    /** Also true of a key that was cut off. */
+    static boolean hasKey(String text) {
+        return text.contains("PRIVATE KEY-----");
+    }
+
+    /** The one of the private keys in a file's text that belongs to a certificate. */
+    static PrivateKey key(Path file, String text, PublicKey publicKey, Path certificateFile) {
+        TlsFileException failure = new TlsFileException(
+                file, "has no private key; expected a PEM file with a line '-----BEGIN PRIVATE KEY-----'", null);
+        for (Matcher matcher = KEY.matcher(text); matcher.find(); ) {
+            try {
+                return key(file, matcher, publicKey, certificateFile);
+            } catch (TlsFileException other) {
+                failure = other;
+            }
         }
+        throw failure;
+    }
+
+    private static PrivateKey key(Path file, Matcher matcher, PublicKey publicKey, Path certificateFile) {
         // Keys with a form of their own have headers for the password.
         if (matcher.group(1).equals("ENCRYPTED ") || matcher.group(2).contains("ENCRYPTED")) {
             throw new TlsFileException(
@@ -126,7 +157,7 @@ final class PemFiles {
         return signature.verify(signed);
     }
 
-    private static String read(Path file) {
+    static String read(Path file) {
         try {
             if (Files.size(file) > MAX_BYTES) {
                 throw new TlsFileException(file, "is larger than 1 MiB; is this the right file?", null);
@@ -151,7 +182,7 @@ final class PemFiles {
         boolean isUtf16 = bytes.startsWith("\u00FF\u00FE") || bytes.startsWith("\u00FE\u00FF");
         return new String(content, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                 .replace("\uFEFF", "")
-                .replace("-----" + CERTIFICATE, "-----\n" + CERTIFICATE)
+                .replace("----------BEGIN ", "-----\n-----BEGIN ")
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -29,6 +32,7 @@ public final class TlsContext {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
     private final TlsOptions options;
+    private final Optional<LoadedFiles.Subject> node;
     // Guarded by this.
     private List<String> versions;
     private LoadedFiles files;
@@ -36,10 +40,11 @@ public final class TlsContext {
     private long warnedNanos = lookedNanos;
     private volatile String lastFailure = "";
 
-    private TlsContext(TlsOptions options) {
+    private TlsContext(TlsOptions options, Optional<LoadedFiles.Subject> node) {
         this.options = options;
+        this.node = node;
         this.versions = versions();
-        this.files = LoadedFiles.read(options);
+        this.files = LoadedFiles.read(options, node, Instant.now());
         warnBeforeTheEnd();
     }
 
@@ -49,12 +54,31 @@ public final class TlsContext {
      * @throws TlsFileException if one of them can't be used
      */
     public static TlsContext open(TlsOptions options) {
-        return new TlsContext(options);
+        return new TlsContext(options, Optional.empty());
     }
 
-    /** The engine of a connection that this process opens. It checks that the certificate of the server is for this host. */
+    /**
+     * Reads the files of a node.
+     *
+     * @param hosts with a cluster key, the node's certificate is valid for these and for localhost, so that curl and
+     *     browsers accept it
+     * @throws TlsFileException if a file can't be used, or is only a part of a cluster key
+     */
+    public static TlsContext ofNode(TlsOptions options, String nodeId, List<String> hosts) {
+        return new TlsContext(options, Optional.of(new LoadedFiles.Subject(nodeId, List.copyOf(hosts))));
+    }
+
+    public TlsOptions options() {
+        return options;
+    }
+
+    /**
+     * The engine of a connection that this process opens. It checks that the certificate of the server is for this
+     * host, or with a cluster key that it is a node's.
+     */
     public SSLEngine dialing(String host) {
-        SSLEngine engine = current().general().createSSLEngine(host, -1);
+        String name = options.isClusterKey() ? ClusterKey.NODE_NAME : CertificateHosts.withoutRoot(host);
+        SSLEngine engine = current().general().createSSLEngine(name, -1);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -75,7 +99,7 @@ public final class TlsContext {
         engine.setUseClientMode(false);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(PROTOCOLS);
-        if (onlyNodes || options.clientsNeedCertificate()) {
+        if (onlyNodes || (options.clientsNeedCertificate() && !options.isClusterKey())) {
             parameters.setNeedClientAuth(true);
         } else {
             // The certificate still says which user the client is.
@@ -87,7 +111,41 @@ public final class TlsContext {
 
     /** The valid certificate that a client has shown; empty if there is none. Call it after the handshake of TLS. */
     public Optional<PeerCertificate> certificateOf(SSLSession client) {
-        return PeerCertificate.of(client, current().clients());
+        LoadedFiles loaded = current();
+        return chainOf(client)
+                .filter(loaded.clients()::isTrusted)
+                .map(chain -> PeerCertificate.of(chain[0], options.isClusterKey() || hasOwnSubject(chain[0], loaded)));
+    }
+
+    /**
+     * Repeats the check of a client's certificate after the handshake, which skips it if it resumes a session.
+     *
+     * @throws SSLException if a full handshake would have failed
+     */
+    public void checkResumed(SSLSession client, boolean onlyNodes) throws SSLException {
+        Optional<X509Certificate[]> chain = chainOf(client);
+        try {
+            if (chain.isPresent() && (onlyNodes || options.clientsNeedCertificate())) {
+                current().clients().checkAgain(chain.get());
+            }
+        } catch (CertificateException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    private static Optional<X509Certificate[]> chainOf(SSLSession session) {
+        try {
+            return Optional.of(Stream.of(session.getPeerCertificates()).toArray(X509Certificate[]::new));
+        } catch (SSLPeerUnverifiedException none) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasOwnSubject(X509Certificate certificate, LoadedFiles loaded) {
+        return loaded.own()
+                .map(X509Certificate::getSubjectX500Principal)
+                .filter(own -> !own.getName().isEmpty() && own.equals(certificate.getSubjectX500Principal()))
+                .isPresent();
     }
 
     /**
@@ -164,16 +222,19 @@ public final class TlsContext {
     private void reload() {
         // Before the files are read, so that a change while they are read is seen next time.
         List<String> present = versions();
-        if (present.equals(versions)) {
+        boolean hasChanged = !present.equals(versions);
+        if (!hasChanged && !files.needsRenewal(Instant.now())) {
             lastFailure = "";
             return;
         }
         try {
-            files = LoadedFiles.read(options);
+            files = LoadedFiles.read(options, node, Instant.now());
             versions = present;
             lastFailure = "";
-            LOG.info("TLS files have changed; new connections use {}", ownCertificate(files));
-            warnBeforeTheEnd();
+            if (hasChanged) {
+                LOG.info("TLS files have changed; new connections use {}", ownCertificate(files));
+                warnBeforeTheEnd();
+            }
         } catch (TlsFileException e) {
             // Most often the key is still to be replaced. The next look tries again.
             if (!lastFailure.equals(e.getMessage())) {

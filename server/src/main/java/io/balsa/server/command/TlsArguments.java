@@ -4,39 +4,70 @@ import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.UserPath;
+import io.balsa.server.config.SecurityConfig;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options for connections by TLS. */
 public final class TlsArguments {
     @Option(
+            names = "--cluster-key",
+            paramLabel = "FILE",
+            description = "The cluster key, a client's file of it, or its public part; enables TLS. Default:"
+                    + " $BALSA_CLUSTER_KEY.")
+    private String clusterKey = "";
+
+    @Option(
             names = {"--tls-authority", "--tls-ca"},
             paramLabel = "FILE",
             description = "CA certificate (PEM) that verifies the nodes; enables TLS. Default: $BALSA_TLS_CA or "
-                    + "$BALSA_TLS_AUTHORITY; without one, plaintext.")
-    private String authority =
-            variable("BALSA_TLS_CA").isEmpty() ? variable("BALSA_TLS_AUTHORITY") : variable("BALSA_TLS_CA");
+                    + "$BALSA_TLS_AUTHORITY; without it or a cluster key, plaintext.")
+    private String authorityOption;
 
     @Option(
             names = {"--tls-certificate", "--tls-cert"},
             paramLabel = "FILE",
             description = "Client certificate (PEM) for mTLS. Default: $BALSA_TLS_CERTIFICATE.")
-    private String certificate = variable("BALSA_TLS_CERTIFICATE");
+    private String certificateOption;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             description = "Private key (PEM) of the client certificate. Default: $BALSA_TLS_KEY.")
-    private String key = variable("BALSA_TLS_KEY");
+    private String keyOption;
 
     /** Empty if it is not set. */
     private static String variable(String name) {
         return Optional.ofNullable(System.getenv(name)).orElse("");
     }
 
-    /** Empty for plain text. */
+    /**
+     * Empty for plain text. Options override variables, and the variables of certificates override that of the key, as
+     * on a node.
+     */
     Optional<TlsOptions> options() {
+        if (!clusterKey.isEmpty()) {
+            if (authorityOption != null || certificateOption != null || keyOption != null) {
+                throw new CommandFailure(
+                        ExitCode.USAGE, "--cluster-key takes the place of the options --tls-*; give only one kind");
+            }
+            return Optional.of(TlsOptions.clusterKey(path(clusterKey)));
+        }
+        String authority = Objects.requireNonNullElse(
+                authorityOption,
+                variable("BALSA_TLS_CA").isEmpty() ? variable("BALSA_TLS_AUTHORITY") : variable("BALSA_TLS_CA"));
+        return ofFiles(
+                        authority,
+                        Objects.requireNonNullElse(certificateOption, variable("BALSA_TLS_CERTIFICATE")),
+                        Objects.requireNonNullElse(keyOption, variable("BALSA_TLS_KEY")))
+                .or(() -> Optional.of(variable(SecurityConfig.KEY_VARIABLE))
+                        .filter(file -> !file.isEmpty())
+                        .map(file -> TlsOptions.clusterKey(path(file))));
+    }
+
+    private static Optional<TlsOptions> ofFiles(String authority, String certificate, String key) {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.USAGE,

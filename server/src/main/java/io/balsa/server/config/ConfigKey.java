@@ -8,6 +8,7 @@ import java.util.Optional;
  */
 enum ConfigKey {
     CLUSTER_ID("cluster.id", ConfigType.NAME),
+    CLUSTER_KEY("cluster.key", ConfigType.PATH, "`BALSA_CLUSTER_KEY`"),
     CLUSTER_JOIN("cluster.join", ConfigType.FLAG, "false"),
     CLUSTER_FOLLOW_NODE_LIST("cluster.follow_node_list", ConfigType.FLAG, "false"),
     CLUSTER_RESTORE_LOST_NODES("cluster.restore_lost_nodes", ConfigType.FLAG, "false"),
@@ -49,10 +50,13 @@ enum ConfigKey {
     AUDIT_MAX_FILE_SIZE("audit.max_file_size", ConfigType.SIZE, "64MiB"),
     AUDIT_KEPT_FILES("audit.kept_files", ConfigType.CHECKS, "10"),
     TRANSACTIONS_CLUSTERS("transactions.clusters", ConfigType.TEXTS, "none"),
+    TRANSACTIONS_KEYS("transactions.keys", ConfigType.TEXTS, "none"),
+    INSECURE("insecure", ConfigType.INSECURE, "`BALSA_INSECURE`, or false"),
     TLS_CERTIFICATE("tls.certificate", ConfigType.PATH, "none"),
     TLS_KEY("tls.key", ConfigType.PATH, "none"),
     TLS_AUTHORITY("tls.authority", ConfigType.PATH, "none"),
     TLS_CLIENTS_NEED_CERTIFICATE("tls.clients_need_certificate", ConfigType.FLAG, "true"),
+    TLS_NODE_NAMES("tls.node_names", ConfigType.HOSTS, "none"),
     ENCRYPTION_KEY("encryption.key", ConfigType.SECRET, "none"),
     ENCRYPTION_OLD_KEYS("encryption.old_keys", ConfigType.SECRETS, "none"),
     HTTP_ENDPOINTS("http.endpoints", ConfigType.ADDRESSES, "none"),

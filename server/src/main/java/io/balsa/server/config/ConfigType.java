@@ -10,6 +10,7 @@ enum ConfigType {
     DURATION("duration like `100ms`, `2s` or `1m30s`, up to `10m`"),
     ROLE("`coordinator` or `worker`"),
     FLAG("`true` or `false`"),
+    INSECURE("`true`, `false`, `accept_tls` or `dial_tls`"),
     LOG_STORAGE("`segment`, `segment-cached`, `segment-padded` or `chronicle`"),
     ATTEMPTS("integer, at least 1"),
     DELAY("duration, or `0s`"),

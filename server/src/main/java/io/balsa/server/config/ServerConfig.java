@@ -36,7 +36,6 @@ import java.util.function.UnaryOperator;
  * @param followNodeList whether the membership follows the lists of the nodes
  * @param restoreLostNodes whether it lets nodes back in that have lost their data, while it leads
  * @param cap empty if the file has no key of {@code cap}, nor an alias of one: then requests wait for the cluster as long as their clients do
- * @param tls empty for connections in plain text
  * @param encryption the keys of the data directory
  * @param audit empty if the node has no audit log
  * @param otherClusters with which there are transactions: the addresses for clients, by name
@@ -58,7 +57,7 @@ public record ServerConfig(
         Duration electionTimeout,
         Duration rpcTimeout,
         Optional<Integer> maxConnections,
-        Optional<TlsOptions> tls,
+        SecurityConfig security,
         boolean join,
         boolean followNodeList,
         boolean restoreLostNodes,
@@ -132,7 +131,7 @@ public record ServerConfig(
 
     /** @param variables returns the value of an environment variable, or null */
     static ServerConfig read(Path file, UnaryOperator<String> variables) {
-        return read(ConfigTree.read(file, variables));
+        return read(ConfigTree.read(file, variables), variables);
     }
 
     /** A cluster of one node with an HTTP port, which listens only on the loopback address. All other keys have their defaults. */
@@ -150,10 +149,10 @@ public record ServerConfig(
                 "CLIENT", Integer.toString(clientPort),
                 "PEER", Integer.toString(peerPort),
                 "HTTP", Integer.toString(httpPort));
-        return read(ConfigTree.of("--dev", yaml, values::get));
+        return read(ConfigTree.of("--dev", yaml, values::get), values::get);
     }
 
-    private static ServerConfig read(ConfigTree tree) {
+    private static ServerConfig read(ConfigTree tree, UnaryOperator<String> variables) {
         List<Member> nodes = readNodes(tree);
         NodeId nodeId = required(tree, ConfigKey.NODE_ID.path(), ConfigValue::nodeId);
         if (nodes.stream().noneMatch(node -> node.id().equals(nodeId))) {
@@ -176,7 +175,7 @@ public record ServerConfig(
                 withDefault(tree, ConfigKey.NETWORK_ELECTION_TIMEOUT, ConfigValue::duration),
                 withDefault(tree, ConfigKey.NETWORK_RPC_TIMEOUT, ConfigValue::duration),
                 tree.value(ConfigKey.NETWORK_MAX_CONNECTIONS.path()).map(value -> value.number(1, MAX_CONNECTIONS)),
-                readTls(tree),
+                SecurityConfig.read(tree, variables),
                 withDefault(tree, ConfigKey.CLUSTER_JOIN, ConfigValue::flag),
                 withDefault(tree, ConfigKey.CLUSTER_FOLLOW_NODE_LIST, ConfigValue::flag),
                 withDefault(tree, ConfigKey.CLUSTER_RESTORE_LOST_NODES, ConfigValue::flag),
@@ -198,6 +197,11 @@ public record ServerConfig(
         return config;
     }
 
+    /** The cluster key or the section {@code tls}; empty for plain text. */
+    public Optional<TlsOptions> tls() {
+        return security.tls();
+    }
+
     /** This node's own entry in {@link #nodes}. */
     public Member self() {
         return nodes.stream()
@@ -211,20 +215,6 @@ public record ServerConfig(
                 .filter(any -> withDefault(tree, ConfigKey.CLUSTER_FOLLOW_NODE_LIST, ConfigValue::flag))
                 .flatMap(value -> OwnListEntry.read(value.directory(), id.name()))
                 .map(own -> new Member(id, own.address().host(), own.address().port(), Role.LEAVING, Map.of()));
-    }
-
-    private static Optional<TlsOptions> readTls(ConfigTree tree) {
-        if (tree.textsBelow("tls").isEmpty()) {
-            return Optional.empty();
-        }
-        TlsOptions options = TlsOptions.of(
-                required(tree, ConfigKey.TLS_CERTIFICATE.path(), ConfigValue::directory),
-                required(tree, ConfigKey.TLS_KEY.path(), ConfigValue::directory),
-                required(tree, ConfigKey.TLS_AUTHORITY.path(), ConfigValue::directory));
-        return Optional.of(
-                withDefault(tree, ConfigKey.TLS_CLIENTS_NEED_CERTIFICATE, ConfigValue::flag)
-                        ? options
-                        : options.withAnonymousClients());
     }
 
     private static RaftSettings readRaft(ConfigTree tree) {
@@ -317,9 +307,9 @@ public record ServerConfig(
                             Durations.text(config.electionTimeout),
                             Durations.text(config.heartbeatInterval)));
         }
-        if (config.monitoring.usesTls() && config.tls.isEmpty()) {
+        if (config.monitoring.usesTls() && config.tls().isEmpty()) {
             throw valueAt(tree, MonitoringConfig.tlsKey(tree).path())
-                    .wrong("the section tls is missing, which names the certificate of this node");
+                    .wrong("the section tls is missing, which names the certificate of this node; or set cluster.key");
         }
         if (config.clientPort == self.port()) {
             throw tree.value(ConfigKey.NODE_CLIENT_PORT.path())

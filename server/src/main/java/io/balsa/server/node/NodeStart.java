@@ -2,8 +2,10 @@ package io.balsa.server.node;
 
 import io.balsa.cap.CapStart;
 import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.assembly.NodeSecurity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
@@ -82,6 +84,8 @@ public final class NodeStart {
                 .maxSnapshotBytesPerSecond(config.snapshots().maxTransferRate());
         config.maxConnections().ifPresent(builder::maxConnections);
         config.tls().ifPresent(builder::tls);
+        config.security().insecure().ifPresent(builder::insecure);
+        builder.nodeNames(config.security().nodeNames().toArray(String[]::new));
         tracing.ifPresent(builder::tracing);
         if (config.join()) {
             builder.join();
@@ -145,6 +149,12 @@ public final class NodeStart {
     /** Opens the HTTP port, if the configuration has one. */
     public static Monitoring openMonitoring(ServerConfig config) {
         try {
+            if (config.tls().isEmpty() && config.security().insecure().isEmpty()) {
+                String port = "the HTTP port (" + config.monitoring().endpointsKey() + ")";
+                config.monitoring()
+                        .endpoints()
+                        .forEach(each -> NodeSecurity.requireLoopback(port, each, SettingNames.SERVER));
+            }
             List<String> hosts = new ArrayList<>(config.monitoring().allowedHosts());
             hosts.addAll(List.of(config.self().endpoint(), config.clientAddress(), config.bindAddress()));
             return Monitoring.open(config.monitoring(), config.dataDirectory(), HttpApi.API, config.tls(), hosts);
@@ -180,7 +190,11 @@ public final class NodeStart {
     /** Begins to finish the transactions with the clusters of {@code transactions.clusters}. */
     public static LeftTransactions finishTransactions(ServerConfig config, CoordinationNode node) {
         try {
-            return LeftTransactions.start(node, config.otherClusters(), config.tls());
+            return LeftTransactions.start(
+                    node,
+                    config.otherClusters(),
+                    config.security().dialing(),
+                    config.security().otherKeys());
         } catch (IllegalArgumentException malformed) {
             throw new CommandFailure(ExitCode.CONFIGURATION, malformed.getMessage(), malformed);
         }

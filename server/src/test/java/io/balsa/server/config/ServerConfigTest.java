@@ -99,8 +99,13 @@ class ServerConfigTest {
                         Duration.ofMillis(40),
                         Duration.ofMinutes(10),
                         Optional.of(10_000),
-                        Optional.of(TlsOptions.of(Path.of("n1.pem"), Path.of("n1-key.pem"), Path.of("authority.pem"))
-                                .withAnonymousClients()),
+                        new SecurityConfig(
+                                Optional.of(TlsOptions.of(
+                                                Path.of("n1.pem"), Path.of("n1-key.pem"), Path.of("authority.pem"))
+                                        .withAnonymousClients()),
+                                Optional.empty(),
+                                List.of(),
+                                Map.of()),
                         true,
                         true,
                         true,

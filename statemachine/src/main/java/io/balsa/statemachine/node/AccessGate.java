@@ -175,6 +175,10 @@ final class AccessGate implements RaftService {
             if (present != before) {
                 return logIn(client, present);
             }
+            if (!isFresh && present.isOpen()) {
+                return CompletableFuture.failedFuture(
+                        new ClientRefusedException("this node finds no leader, so it can't check users yet", true));
+            }
             return CompletableFuture.failedFuture(
                     isFresh || rules.areCurrent()
                             ? refusal

@@ -27,6 +27,7 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.session.Session;
@@ -315,7 +316,6 @@ public final class CoordinationNode implements AutoCloseable {
         UnaryOperator<RaftService> clientService = UnaryOperator.identity();
         Optional<NodeTracing> tracing = Optional.empty();
         AccessObserver accessObserver = AccessObserver.NONE;
-        Optional<TlsOptions> tls = Optional.empty();
         RoleListener roleListener = change -> {};
         Optional<BiConsumer<Long, List<String>>> story = Optional.empty();
         boolean daemon;
@@ -541,11 +541,40 @@ public final class CoordinationNode implements AutoCloseable {
 
         /**
          * Encrypts all connections by TLS, of other nodes and of clients. All nodes need it, and all clients
-         * {@link SessionOptions.Builder#tls}. The default is plain text. The start fails with a
-         * {@link io.balsa.raft.tls.TlsFileException} if a file can't be used.
+         * {@link SessionOptions.Builder#tls}, usually as {@link TlsOptions#clusterKey}. The default is plain text,
+         * which is allowed only on loopback, or with {@link #insecure()}. The start fails with a {@link
+         * io.balsa.raft.tls.TlsFileException} if a file can't be used.
          */
         public Builder tls(TlsOptions options) {
-            this.tls = Optional.of(options);
+            settings.security.tls = Optional.of(options);
+            return this;
+        }
+
+        /**
+         * Lets the node listen beyond loopback without {@link #tls}, where anyone who reaches it can read and change
+         * everything. Without either, such a node refuses to start. The environment variable {@code
+         * BALSA_INSECURE=true} does the same.
+         */
+        public Builder insecure() {
+            return insecure(InsecureMode.OPEN);
+        }
+
+        /**
+         * Like {@link #insecure()}; or, together with {@link #tls}, one of the steps by which a running cluster moves
+         * from plain text to TLS.
+         */
+        public Builder insecure(InsecureMode mode) {
+            settings.security.insecure = Optional.of(mode);
+            return this;
+        }
+
+        /**
+         * Lets certificates of your own CA count as those of nodes if they are valid for servers, and have one of these
+         * as their common name or as a host. Those with this node's own subject, or with a member's ID or host, always
+         * count. A cluster key needs no names.
+         */
+        public Builder nodeNames(String... names) {
+            settings.security.addNodeNames(List.of(names));
             return this;
         }
 

@@ -43,6 +43,10 @@ final class Logins implements AutoCloseable {
     /** The same for an unknown user and a wrong password, so that names can't be guessed. */
     private static final String WRONG_PASSWORD = "the user or the password is wrong";
 
+    private static final String NO_USERS = "the cluster has no users yet, so it admits only clients with a certificate;"
+            + " use one (balsa key client), or let a holder of the key or of a certificate create a user"
+            + " (balsa user add)";
+
     private static final PasswordHash OF_NO_USER = Secrets.hashOfNoPassword();
 
     private final BiPredicate<PasswordHash, String> slowCheck;
@@ -96,7 +100,9 @@ final class Logins implements AutoCloseable {
             return CompletableFuture.completedFuture(UserRights.EVERYTHING);
         }
         if (rules.isOpen()) {
-            return CompletableFuture.completedFuture(UserRights.UNCHECKED);
+            return client.needsUser()
+                    ? refused(NO_USERS, false)
+                    : CompletableFuture.completedFuture(UserRights.UNCHECKED);
         }
         if (client.credentials().isPresent()) {
             Credentials credentials = client.credentials().get();

@@ -97,8 +97,8 @@ final class NodeAssembly {
                     HealthVerdict.MAX_HEARTBEAT_MILLIS);
         }
         TransportLimits limits = transportLimits(description.rpcTimeout);
-        Tls tls = Tls.openForNode(
-                description.tls, assembly.members.get(assembly.id).host());
+        Tls tls = assembly.settings.security.open(
+                assembly.settings, assembly.members.get(assembly.id), List.of(description.clientHost));
         return OpenParts.create(
                 "node " + assembly.id,
                 parts -> assembly.start(new NodeParts(assembly.settings, parts, () -> tls), options, limits, tls));

@@ -298,8 +298,10 @@ final class ServerConnection implements LinkConnection {
                     channel = null;
                     connect(named);
                 });
-            } else if (reply.getVerdict() == HelloReply.Verdict.WRONG_CREDENTIALS && dialer.credentials.isPresent()) {
-                denied(DeniedClient.refused(address, dialer.credentials.get(), text));
+            } else if (reply.getVerdict() == HelloReply.Verdict.WRONG_CREDENTIALS) {
+                denied(dialer.credentials
+                        .map(sent -> DeniedClient.refused(address, sent, text))
+                        .orElse(address + ": " + text));
             }
         }
 

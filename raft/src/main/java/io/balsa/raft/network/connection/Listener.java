@@ -59,10 +59,7 @@ public final class Listener {
     public static Listener open(
             NetworkThreads threads, HostAndPort bind, int maxConnections, Consumer<SocketChannel> initializer) {
         Listener listener = new Listener(threads, maxConnections);
-        InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
-        if (address.isUnresolved()) {
-            throw cannotListen(bind, new BindException("unknown host " + bind.host()));
-        }
+        InetSocketAddress address = resolve(bind);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(threads.group())
                 .channel(Sockets.serversOf(threads.group()))
@@ -94,6 +91,19 @@ public final class Listener {
         // Not on the application's thread, where Netty would leave a thread local that prevents unloading.
         listener.server.eventLoop().execute(() -> listener.logFailures(bind));
         return listener;
+    }
+
+    /**
+     * The address on which a port would listen.
+     *
+     * @throws UncheckedIOException if the host is unknown
+     */
+    public static InetSocketAddress resolve(HostAndPort bind) {
+        InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
+        if (address.isUnresolved()) {
+            throw cannotListen(bind, new BindException("unknown host " + bind.host()));
+        }
+        return address;
     }
 
     /**

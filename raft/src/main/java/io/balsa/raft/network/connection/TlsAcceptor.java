@@ -1,11 +1,15 @@
 package io.balsa.raft.network.connection;
 
 import io.balsa.raft.network.wire.Frames;
+import io.balsa.raft.tls.PeerCertificate;
 import io.balsa.raft.tls.TlsContext;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Remembers the certificate of the other side, at the end that accepts the connection, or explains to the next handlers why TLS failed. It
@@ -13,9 +17,11 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
  */
 final class TlsAcceptor extends ChannelInboundHandlerAdapter {
     private final TlsContext tls;
+    private final boolean onlyNodes;
 
-    TlsAcceptor(TlsContext tls) {
+    TlsAcceptor(TlsContext tls, boolean onlyNodes) {
         this.tls = tls;
+        this.onlyNodes = onlyNodes;
     }
 
     @Override
@@ -23,13 +29,23 @@ final class TlsAcceptor extends ChannelInboundHandlerAdapter {
         if (!(event instanceof SslHandshakeCompletionEvent end)) {
             context.fireUserEventTriggered(event);
         } else if (end.isSuccess()) {
-            tls.certificateOf(context.pipeline().get(SslHandler.class).engine().getSession())
-                    .ifPresent(shown -> context.channel()
-                            .attr(HandshakeAcceptor.CERTIFICATE)
-                            .set(shown));
-            context.pipeline().remove(this);
+            begin(context, context.pipeline().get(SslHandler.class).engine().getSession());
         } else {
             exceptionCaught(context, end.cause());
+        }
+    }
+
+    private void begin(ChannelHandlerContext context, SSLSession session) {
+        Optional<PeerCertificate> shown = tls.certificateOf(session);
+        try {
+            if (shown.isPresent()) {
+                context.channel().attr(HandshakeAcceptor.CERTIFICATE).set(shown.get());
+            } else {
+                tls.checkResumed(session, onlyNodes);
+            }
+            context.pipeline().remove(this);
+        } catch (SSLException invalid) {
+            exceptionCaught(context, invalid);
         }
     }
 

@@ -9,19 +9,19 @@ import java.util.concurrent.Executor;
 
 /**
  * Begins TLS at the end that accepts the connection. The first byte tells TLS from plain text. Plain text is refused in plain text, so that
- * the other side learns the way out.
+ * the other side learns the way out. A node that is moving to TLS accepts both.
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
     /** The type of the first record of TLS. Plain text begins with 0, the first byte of a frame's length. */
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private final TlsContext tls;
+    private final Tls tls;
     private final boolean onlyNodes;
     private final String wayOut;
     private final HandshakeAcceptor handshake;
     private final Executor tlsWork;
 
-    TlsDetector(TlsContext tls, boolean onlyNodes, String wayOut, HandshakeAcceptor handshake, Executor tlsWork) {
+    TlsDetector(Tls tls, boolean onlyNodes, String wayOut, HandshakeAcceptor handshake, Executor tlsWork) {
         this.tls = tls;
         this.onlyNodes = onlyNodes;
         this.wayOut = wayOut;
@@ -38,9 +38,11 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         }
         ChannelPipeline pipeline = context.pipeline();
         if (first.getUnsignedByte(first.readerIndex()) == TLS_HANDSHAKE) {
-            pipeline.addAfter(context.name(), null, new TlsAcceptor(tls));
-            pipeline.addAfter(context.name(), null, TlsBoundedHandler.of(tls.accepting(onlyNodes), tlsWork));
-        } else {
+            TlsContext files = tls.context().orElseThrow();
+            context.channel().attr(Tls.ACCEPTED_BY).set(tls);
+            pipeline.addAfter(context.name(), null, new TlsAcceptor(files, onlyNodes));
+            pipeline.addAfter(context.name(), null, TlsBoundedHandler.of(files.accepting(onlyNodes), tlsWork));
+        } else if (!tls.acceptsPlainText()) {
             handshake.refuseAll(wayOut);
         }
         context.fireChannelRead(first);

@@ -58,19 +58,30 @@ final class TlsDialer extends ChannelInboundHandlerAdapter {
         if (TlsFailure.ofCertificate(failure).isPresent()) {
             return TlsFailure.ofCertificate(failure).get();
         } else if (TlsFailure.isPlainText(failure)) {
-            return "it takes no TLS: add the section tls to its configuration, or connect without TLS";
+            return "it takes no TLS: add " + setting() + " to its configuration, or connect without TLS";
         } else if (TlsFailure.isRefusal(failure)) {
             return tls.ownCertificate()
                     .map(own -> "it refuses " + own + "; its log says why")
-                    .orElse(NEEDS_CERTIFICATE);
+                    .orElseGet(this::needsCertificate);
         } else if (TlsFailure.isOfTls(failure)) {
             return "TLS failed: " + TlsFailure.messageOf(failure);
         } else if (handler.handshakeFuture().isSuccess()) {
             // The alert of a refusal may be lost when the server closes the connection.
             return tls.ownCertificate()
                     .map(own -> "it closed the connection; perhaps it refuses " + own + ": see its log")
-                    .orElse(NEEDS_CERTIFICATE);
+                    .orElseGet(this::needsCertificate);
         }
-        return "it closed the connection during the handshake of TLS; does its configuration have the section tls?";
+        return "it closed the connection during the handshake of TLS; does its configuration have " + setting() + "?";
+    }
+
+    private String needsCertificate() {
+        return tls.options().isClusterKey()
+                ? "it takes only clients with a certificate, which the public part of a key lacks: use a"
+                        + " file from balsa key client"
+                : NEEDS_CERTIFICATE;
+    }
+
+    private String setting() {
+        return tls.options().isClusterKey() ? "the cluster key" : "the section tls";
     }
 }

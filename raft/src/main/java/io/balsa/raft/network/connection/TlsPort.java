@@ -1,5 +1,7 @@
 package io.balsa.raft.network.connection;
 
+import io.balsa.raft.tls.TlsOptions;
+
 /** The ports that take TLS. They differ in the certificates that they accept, and in the way out for a connection without TLS. */
 public enum TlsPort {
     FOR_NODES(
@@ -9,6 +11,11 @@ public enum TlsPort {
     FOR_CLIENTS(
             false,
             "this port takes only TLS: give the client the certificate of the cluster's authority (balsa: --tls-authority)");
+
+    private static final String NEEDS_KEY =
+            "this port takes only TLS with the cluster's key: give a node that key, and a client a file from"
+                    + " balsa key client or balsa key public (balsa: --cluster-key; Java:"
+                    + " TlsOptions.clusterKey; Spring: balsa.cluster.key)";
 
     private final boolean onlyNodes;
     private final String wayOut;
@@ -24,7 +31,7 @@ public enum TlsPort {
     }
 
     /** Tells the other side why its connection without TLS is refused. */
-    String wayOut() {
-        return wayOut;
+    String wayOut(TlsOptions options) {
+        return options.isClusterKey() ? NEEDS_KEY : wayOut;
     }
 }

@@ -4,8 +4,10 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The known addresses of each peer, the most likely first. They come from the operator's file, from the configurations of the groups and
@@ -18,6 +20,8 @@ final class PeerAddresses {
 
     private final Map<NodeId, List<HostAndPort>> known = new HashMap<>();
     private final Map<NodeId, HostAndPort> said = new HashMap<>();
+    /** The latest {@link #names} of each peer that has connected. */
+    private final Map<NodeId, List<String>> heard = new HashMap<>();
 
     /** Adds the newest address of a peer, or one to which a connection has succeeded. */
     synchronized void putFirst(NodeId peer, HostAndPort address) {
@@ -66,5 +70,30 @@ final class PeerAddresses {
     /** The addresses of a peer, the most likely first; empty if none is known. */
     synchronized List<HostAndPort> of(NodeId peer) {
         return known.getOrDefault(peer, List.of());
+    }
+
+    /** The names and hosts of all peers that have an address. */
+    synchronized Set<String> names() {
+        Set<String> names = new HashSet<>();
+        known.forEach((peer, addresses) -> {
+            names.add(peer.name());
+            addresses.forEach(address -> names.add(address.host()));
+        });
+        return names;
+    }
+
+    /** Notes the {@link #names} that an identified peer knows. */
+    synchronized void hear(NodeId peer, List<String> names) {
+        heard.put(peer, names);
+    }
+
+    /**
+     * Also the names that peers know. A node that is new or was down would otherwise reject a leader that it has yet to
+     * learn of.
+     */
+    synchronized Set<String> namesWithHeard() {
+        Set<String> names = names();
+        heard.values().forEach(names::addAll);
+        return names;
     }
 }

@@ -30,6 +30,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -94,6 +95,7 @@ final class PeerConnections {
                 .map(HostAndPort::toString)
                 .orElse("");
         peers.forEach(addresses::putFirst);
+        tls.knowMembersBy(addresses::namesWithHeard);
         this.gate = new PeerGate(
                 identity,
                 versions,
@@ -201,13 +203,9 @@ final class PeerConnections {
 
     private CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {
         if (!tls.mayBeNode(channel)) {
-            if (hello.getKind() != Hello.Kind.CLIENT) {
-                String reason = "its certificate is not valid for servers, as that of a node must be";
-                return CompletableFuture.completedFuture(new HandshakeAcceptor.Decision(
-                        HandshakeAcceptor.hostOf(channel),
-                        Handshake.refuse(identity, HelloReply.Verdict.WRONG_KIND, reason),
-                        null,
-                        0));
+            boolean isClient = hello.getKind() == Hello.Kind.CLIENT;
+            if (!isClient || !tls.admitsAmongNodes(channel)) {
+                return CompletableFuture.completedFuture(gate.refuseOutsider(hello, channel));
             }
             channel.attr(ClientIdentities.IS_OUTSIDER).set(true);
         }
@@ -259,6 +257,7 @@ final class PeerConnections {
                 saver.formatsChanged();
             }
             introductions.hear(peer, news);
+            addresses.hear(peer, news.getMemberNamesList());
             if (news.getSlowFrames()) {
                 signOfLife(peer);
             }
@@ -440,7 +439,9 @@ final class PeerConnections {
     /** The frame that is sent several times in each idle timeout. */
     PeerFrame keepAlive(boolean hasSlowFrames) {
         return PeerFrame.newBuilder()
-                .setKeepAlive(facts.addTo(introductions.news()).setSlowFrames(hasSlowFrames))
+                .setKeepAlive(facts.addTo(introductions.news())
+                        .setSlowFrames(hasSlowFrames)
+                        .addAllMemberNames(tls.checksNames() ? addresses.names() : List.of()))
                 .build();
     }
 

@@ -12,6 +12,7 @@ import io.balsa.raft.network.wire.ProtocolVersions;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.storage.metadata.Introduction;
+import io.balsa.raft.tls.PeerCertificate;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -151,6 +153,35 @@ final class PeerGate {
                 .setAdded(bootstrap == BootstrapVerdict.ADDED)
                 .build();
         return welcome(peer, hello, channel, bootId, accepted, present);
+    }
+
+    /** Refuses a connection whose certificate is not a node's. A member that was removed still learns that. */
+    synchronized Decision refuseOutsider(Hello hello, Channel channel) {
+        Optional<PeerCertificate> ofServer =
+                HandshakeAcceptor.certificateOf(channel).filter(PeerCertificate::mayBeOfNode);
+        boolean isPeer = hello.getKind() == Hello.Kind.PEER;
+        if (isPeer
+                && ofServer.isPresent()
+                && removed.stream().anyMatch(peer -> peer.value().equals(hello.getNodeId()))) {
+            return decide(hello, channel);
+        }
+        String reason = ofServer.map(certificate ->
+                        Frames.printableText("its certificate, for " + new TreeSet<>(certificate.names()))
+                                + ", has no name of a node. A new node waits until it is listed or added;"
+                                + " or add one of these names to tls.node_names (Java: nodeNames)")
+                .orElse(
+                        isPeer
+                                ? "its certificate is not valid for servers, as that of a node must be"
+                                : "it has no certificate that this port takes; the public part of a cluster"
+                                        + " key is not enough");
+        return new Decision(
+                        HandshakeAcceptor.hostOf(channel),
+                        Handshake.refuse(self, HelloReply.Verdict.WRONG_KIND, reason).toBuilder()
+                                .clearClientAddress()
+                                .build(),
+                        null,
+                        0)
+                .transientIf(isPeer && ofServer.isPresent());
     }
 
     private String whyConnectedToItself(Hello hello) {

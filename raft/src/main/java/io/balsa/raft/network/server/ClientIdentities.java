@@ -1,6 +1,8 @@
 package io.balsa.raft.network.server;
 
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.connection.HandshakeAcceptor;
+import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.network.wire.Frames;
 import io.balsa.raft.network.wire.Handshake;
 import io.balsa.raft.port.ClientIdentity;
@@ -10,6 +12,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.proto.Hello;
+import io.balsa.raft.tls.ClusterKey;
 import io.balsa.raft.tls.PeerCertificate;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -19,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Gathers what a port knows of a client: its address, its certificate and its credentials.
  *
- * <p>A client is a member of the cluster if it has connected to the port for nodes. It is also one if it shows the certificate of a node at
- * the port for clients: a certificate that is valid for servers, and whose common name is that of a member. The use alone proves
- * nothing, since many authorities issue all certificates for servers and clients. A client with credentials is the user whom they name.
+ * <p>A client is a member of the cluster if it shows the certificate of a node, at either port; see {@link
+ * PeerCertificate#isOfNode}. In plain text, each client of the port for nodes is one. A client with credentials is the
+ * user whom they name.
  */
 public final class ClientIdentities {
     /** Set for a client at the port for nodes that has not shown the certificate of one. */
@@ -55,21 +58,33 @@ public final class ClientIdentities {
         Optional<Credentials> credentials = Handshake.credentials(hello);
         Optional<PeerCertificate> certificate = HandshakeAcceptor.certificateOf(channel);
         Optional<String> name = certificate.flatMap(PeerCertificate::commonName);
-        if (credentials.isEmpty() && name.isPresent() && certificate.get().mayBeOfNode()) {
-            return isMember(node, name.get())
-                    .thenApply(isMember -> new ClientIdentity(host, name, isMember, Optional.empty()));
+        Optional<Tls> tls = Tls.of(channel);
+        if (credentials.isEmpty()
+                && certificate.filter(PeerCertificate::mayBeOfNode).isPresent()) {
+            CompletableFuture<Boolean> isNode = tls.orElseThrow().isOfNode(certificate.get())
+                    ? CompletableFuture.completedFuture(true)
+                    : isMember(node, certificate.get());
+            // Only a member at the port for nodes has no name.
+            return isNode.thenApply(isMember -> new ClientIdentity(
+                    host,
+                    isMember ? Optional.of(name.orElse(ClusterKey.NODE_NAME)) : name,
+                    isMember,
+                    Optional.empty()));
         }
-        return CompletableFuture.completedFuture(new ClientIdentity(host, name, false, credentials));
+        ClientIdentity client = new ClientIdentity(host, name, false, credentials);
+        return CompletableFuture.completedFuture(
+                certificate.isEmpty() && tls.filter(Tls::anonymousNeedUser).isPresent() ? client.onlyAsUser() : client);
     }
 
-    private static CompletableFuture<Boolean> isMember(RaftService node, String name) {
+    private static CompletableFuture<Boolean> isMember(RaftService node, PeerCertificate certificate) {
         return node.submit(new ClientRequest.Status()).thenApply(response -> {
             if (response instanceof ClientResponse.Unavailable unavailable) {
                 throw new ClientRefusedException(unavailable.reason(), true);
             }
             return response instanceof ClientResponse.Status answered
-                    && answered.status().configuration().members().stream()
-                            .anyMatch(member -> member.name().equals(name));
+                    && certificate.isOfNode(answered.status().configuration().members().stream()
+                            .map(NodeId::name)
+                            .toList());
         });
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLEngine;
@@ -59,7 +60,9 @@ class TlsBoundedHandlerTest {
                         issued.certificate() + authority.own().certificate()),
                 Files.writeString(folder.resolve("n1-key.pem"), issued.key()),
                 Files.writeString(folder.resolve("ca.pem"), authority.own().certificate())));
-        server = new EmbeddedChannel(new TlsDetector(tls, onlyNodes, "", null, tlsWork::add), new Receiver());
+        server = new EmbeddedChannel(
+                new TlsDetector(Tls.open(Optional.of(tls.options())), onlyNodes, "", null, tlsWork::add),
+                new Receiver());
         SSLEngine engine = tls.dialing(hosts.get(0));
         engine.setEnabledProtocols(new String[] {protocol});
         client = new EmbeddedChannel(Tls.handler(engine));

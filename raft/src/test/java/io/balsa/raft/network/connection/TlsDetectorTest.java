@@ -24,8 +24,7 @@ class TlsDetectorTest {
         ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
         client.wrap(ByteBuffer.allocate(0), hello);
         Queue<Runnable> tlsWork = new ArrayDeque<>();
-        EmbeddedChannel channel =
-                new EmbeddedChannel(new TlsDetector(tls.context().orElseThrow(), true, "", null, tlsWork::add));
+        EmbeddedChannel channel = new EmbeddedChannel(new TlsDetector(tls, true, "", null, tlsWork::add));
 
         channel.writeInbound(Unpooled.wrappedBuffer(hello.flip()));
         assertThat(channel.outboundMessages()).isEmpty();

@@ -18,6 +18,7 @@ import io.balsa.raft.network.connection.Tls;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.tls.TestCertificates;
+import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.testrules.TestSeeds;
 import io.balsa.testrules.TestTimeouts;
@@ -184,12 +185,12 @@ class TlsClientsTest {
 
     @Test
     void aNodeWhoseCertificateOthersWillRefuseIsWarnedWhenItStarts() throws IOException {
-        Tls.openForNode(Optional.of(certificates.node("n1")), "127.0.0.1");
+        TlsContext.open(certificates.node("n1")).checkOwn("127.0.0.1");
         assertThat(warnings.messages()).isEmpty();
-        Tls.openForNode(Optional.of(certificates.node("n1")), "n1.example");
-        Tls.openForNode(Optional.of(certificates.client("n2")), "127.0.0.1");
+        TlsContext.open(certificates.node("n1")).checkOwn("n1.example");
+        TlsContext.open(certificates.client("n2")).checkOwn("127.0.0.1");
         TlsOptions expired = certificates.node("n3", "127.0.0.1", YESTERDAY.minus(Duration.ofDays(9)), YESTERDAY);
-        Tls.openForNode(Optional.of(expired), "127.0.0.1");
+        TlsContext.open(expired).checkOwn("127.0.0.1");
         assertThat(warnings.messages())
                 .filteredOn(message -> message.startsWith("other nodes will refuse this one: "))
                 .satisfiesExactly(

@@ -99,10 +99,7 @@ final class CertificateDirectory {
     private void create(Path file, String text, String permissions) {
         try {
             Files.createDirectories(path);
-            // Set when the file is created, so that no other user can open it before.
-            FileAttribute<?>[] attributes =
-                    PlatformFiles.withPermissions(file, PosixFilePermissions.fromString(permissions));
-            Files.write(Files.createFile(file, attributes), text.getBytes(StandardCharsets.US_ASCII));
+            createFile(file, text, permissions);
             written.add(file);
         } catch (FileAlreadyExistsException e) {
             throw alreadyThere(file, e);
@@ -110,5 +107,13 @@ final class CertificateDirectory {
             throw new CommandFailure(
                     ExitCode.FAILURE, "can't write " + file + ": " + FileTrouble.reasonOf(e) + "; delete it", e);
         }
+    }
+
+    /** @throws FileAlreadyExistsException instead of overwriting a file */
+    static void createFile(Path file, String text, String permissions) throws IOException {
+        // Set when the file is created, so that no other user can open it before.
+        FileAttribute<?>[] attributes =
+                PlatformFiles.withPermissions(file, PosixFilePermissions.fromString(permissions));
+        Files.write(Files.createFile(file, attributes), text.getBytes(StandardCharsets.US_ASCII));
     }
 }

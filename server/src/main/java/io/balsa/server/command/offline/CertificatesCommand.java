@@ -2,6 +2,8 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.tls.CertificateAuthority;
+import io.balsa.raft.tls.CertificateHosts;
+import io.balsa.raft.tls.ClusterKey;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,8 +43,6 @@ public final class CertificatesCommand {
                         + "client.pem. Later runs reuse the CA in the directory. Existing files are never overwritten."
             })
     static final class Create implements Callable<Integer> {
-        private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:-]{1,253}");
-        private static final List<String> THIS_MACHINE = List.of("localhost", "127.0.0.1", "::1");
         private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
         /** The clocks of other machines may be behind. */
         private static final Duration SKEW = Duration.ofHours(1);
@@ -100,6 +99,9 @@ public final class CertificatesCommand {
                                 .own());
             }
             CertificateAuthority authority = directory.authority();
+            if (!isNew && authority.notAfter().isBefore(end)) {
+                output.note("the certificates expire with their CA, at " + authority.notAfter());
+            }
             hosts.forEach((id, names) -> directory.write(id, authority.issueForNode(id, names, begin, end)));
             clientNames.forEach(name -> directory.write(name, authority.issueForClient(name, begin, end)));
             print(directory, hosts.keySet(), clientNames);
@@ -116,7 +118,7 @@ public final class CertificatesCommand {
                     names.addAll(Arrays.asList(node.substring(equals + 1).split(",", -1)));
                 }
                 names.forEach(name -> checkHost(node, name));
-                names.addAll(THIS_MACHINE);
+                names.addAll(ClusterKey.THIS_MACHINE);
                 if (hosts.put(id, List.copyOf(names)) != null) {
                     throw usage("node " + id + " is named twice; give its hosts as " + id + "=HOST,HOST");
                 }
@@ -125,9 +127,9 @@ public final class CertificatesCommand {
         }
 
         private static void checkHost(String node, String host) {
-            if (!HOST.matcher(host).matches() || host.matches("[^:]*:\\d+")) {
-                throw usage("'" + node + "': '" + host + "' is not a host name or IP address without a port");
-            }
+            CertificateHosts.problem(host).ifPresent(problem -> {
+                throw usage("'" + node + "': '" + host + "' " + problem);
+            });
         }
 
         private void check(CertificateDirectory directory, Map<String, List<String>> hosts, Set<String> clientNames) {

@@ -10,6 +10,8 @@ import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.metadata.OwnListEntry;
+import io.balsa.raft.tls.InsecureMode;
+import io.balsa.raft.tls.TlsOptions;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;
@@ -61,12 +63,15 @@ public final class EmbeddedNode implements AutoCloseable {
 
     private final BalsaProperties properties;
     private final NodeProperties more;
+    /** The source of the properties of TLS, which a stand-in must not take from the application. */
+    private final Binder security;
     /** Close the node and its parts, in this order. Guarded by this. */
     private final Deque<Runnable> closers = new ArrayDeque<>();
 
     private CoordinationNode node;
 
-    private EmbeddedNode(BalsaProperties properties, NodeProperties more) {
+    private EmbeddedNode(BalsaProperties properties, NodeProperties more, Binder security) {
+        this.security = security;
         this.properties = properties;
         this.more = more;
     }
@@ -81,7 +86,7 @@ public final class EmbeddedNode implements AutoCloseable {
         NodeProperties more = NodeProperties.of(environment);
         EmbeddedNode embedded = !properties.inMemory() && Launch.isTestOnRealData(environment)
                 ? standIn(properties, more)
-                : new EmbeddedNode(properties, more);
+                : new EmbeddedNode(properties, more, Binder.get(environment));
         embedded.check();
         try {
             embedded.start(Binder.get(environment), tracing);
@@ -125,7 +130,8 @@ public final class EmbeddedNode implements AutoCloseable {
                         withoutReplicas(more.cap()),
                         withoutReplicas(more.consistency()),
                         withoutReplicas(more.faultTolerance()),
-                        Map.of()));
+                        Map.of()),
+                binder);
     }
 
     /** A stand-in is a single node, whatever the real cluster's replication factor. */
@@ -138,13 +144,19 @@ public final class EmbeddedNode implements AutoCloseable {
     private synchronized void start(Binder binder, Optional<NodeTracing> tracing) {
         CoordinationNode.Builder builder = builder();
         tracing.ifPresent(builder::tracing);
+        Optional<TlsOptions> tls = TlsProperties.of(properties, security);
+        Optional<InsecureMode> insecure = TlsProperties.insecure(security);
+        tls.ifPresent(builder::tls);
+        insecure.ifPresent(builder::insecure);
+        builder.nodeNames(TlsProperties.nodeNames(security).toArray(String[]::new));
+        Optional<TlsOptions> dialing = tls.filter(any -> !insecure.equals(Optional.of(InsecureMode.ACCEPT_TLS)));
         String listenHost = properties.bindAddress().isEmpty()
                 ? HostAndPort.parse(ownAddress().orElseThrow()).host()
                 : properties.bindAddress();
         List<Optional<OptionalParts.Part>> parts = List.of(
                 OptionalParts.cap(more.capKeys(), builder, properties.nodes().size()),
                 OptionalParts.healthChecks(more.healthCheck().withAliases(binder), listenHost),
-                OptionalParts.transactions(more.transactions().clusters(), TlsProperties.of(properties)));
+                OptionalParts.transactions(more.transactions(), dialing));
         if (more.audit().file() != null) {
             AuditLog audit = openAuditLog(more.audit());
             closers.push(audit::close);
@@ -253,7 +265,6 @@ public final class EmbeddedNode implements AutoCloseable {
                 .compaction(new CompactionPolicy(
                         snapshot.logBytes().toBytes(), snapshot.logEntries(), snapshot.keptEntries()))
                 .maxSnapshotBytesPerSecond(snapshot.maxTransferRate().toBytes());
-        TlsProperties.of(properties).ifPresent(builder::tls);
         properties.nodes().forEach((name, address) -> {
             if (more.workers().contains(name)) {
                 builder.worker(name, address);
@@ -331,7 +342,8 @@ public final class EmbeddedNode implements AutoCloseable {
         for (Map.Entry<String, String> property : PROPERTIES.entrySet()) {
             message = message.replace(property.getKey(), property.getValue());
         }
-        return "Balsa can't start: " + message + ".";
+        // A message of several lines ends with a setting to paste.
+        return "Balsa can't start: " + message + (message.contains("\n") ? "" : ".");
     }
 
     private String actionFor(DataDirectoryException.Reason reason) {

@@ -230,6 +230,9 @@ record NodeProperties(
      *
      * @param clusters The client addresses of other clusters, by any name. The leader finishes the transactions with them that a dead
      *     client has left. Needs balsa-transaction.
+     * @param keys By the same names, a file from balsa key client for each of them that has another cluster key.
      */
-    record Transactions(@DefaultValue Map<String, String> clusters) {}
+    record Transactions(
+            @DefaultValue Map<String, String> clusters,
+            @DefaultValue Map<String, Path> keys) {}
 }

@@ -45,15 +45,15 @@ final class OptionalParts {
         return isPresent(type) ? Optional.of(Checks.part(check, listenHost)) : Optional.empty();
     }
 
-    static Optional<Part> transactions(Map<String, String> clusters, Optional<TlsOptions> tls) {
-        if (clusters.isEmpty()) {
+    static Optional<Part> transactions(NodeProperties.Transactions others, Optional<TlsOptions> tls) {
+        if (others.clusters().isEmpty() && others.keys().isEmpty()) {
             return Optional.empty();
         }
         return ifPresent(
                 "io.balsa.transaction.groups.Finisher",
                 "balsa.transactions",
                 "balsa-transaction",
-                () -> Transactions.part(clusters, tls));
+                () -> Transactions.part(others, tls));
     }
 
     /** Also puts the checks of {@code cap} before the node's service. */
@@ -108,10 +108,10 @@ final class OptionalParts {
     }
 
     private static final class Transactions {
-        static Part part(Map<String, String> clusters, Optional<TlsOptions> tls) {
+        static Part part(NodeProperties.Transactions others, Optional<TlsOptions> tls) {
             return node -> {
                 try {
-                    return LeftTransactions.start(node, clusters, tls)::close;
+                    return LeftTransactions.start(node, others.clusters(), tls, others.keys())::close;
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("balsa." + e.getMessage(), e);
                 }

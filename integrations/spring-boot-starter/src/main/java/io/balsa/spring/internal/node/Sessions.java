@@ -97,7 +97,9 @@ public final class Sessions {
             return connection.get();
         } catch (TlsFileException e) {
             throw new StartFailure(
-                    "A file of balsa.tls can't be used: " + e.getMessage() + ".", "Correct the file or its name.", e);
+                    "A file of balsa.cluster.key or balsa.tls can't be used: " + e.getMessage() + ".",
+                    "Correct the file or its name.",
+                    e);
         }
     }
 
@@ -121,7 +123,7 @@ public final class Sessions {
                 || !ClientAddresses.areLoopback(properties)) {
             options.clusterId(properties.clusterId());
         }
-        TlsProperties.of(properties).ifPresent(options::tls);
+        TlsProperties.of(properties, Binder.get(environment)).ifPresent(options::tls);
         UserProperties.of(properties).ifPresent(options::credentials);
         return options.build();
     }

@@ -137,17 +137,16 @@ class BalsaPropertiesTest {
 
     @Test
     void tlsNeedsAllItsFilesAndAClientAtLeastTheAuthority() {
-        assertThat(TlsProperties.of(bind(Map.of()))).isEmpty();
-        assertThat(TlsProperties.of(bind(Map.of("balsa.mode", "client", "balsa.tls.authority", "a.pem"))))
+        assertThat(tls(Map.of())).isEmpty();
+        assertThat(tls(Map.of("balsa.mode", "client", "balsa.tls.authority", "a.pem")))
                 .contains(TlsOptions.trusting(Path.of("a.pem")));
         Map<String, String> all =
                 Map.of("balsa.tls.authority", "a.pem", "balsa.tls.certificate", "c.pem", "balsa.tls.key", "k.pem");
-        assertThat(TlsProperties.of(bind(all)))
-                .contains(TlsOptions.of(Path.of("c.pem"), Path.of("k.pem"), Path.of("a.pem")));
+        assertThat(tls(all)).contains(TlsOptions.of(Path.of("c.pem"), Path.of("k.pem"), Path.of("a.pem")));
         for (String missing : all.keySet()) {
             Map<String, String> half = new HashMap<>(all);
             half.remove(missing);
-            assertThatThrownBy(() -> TlsProperties.of(bind(half))).isInstanceOf(StartFailure.class);
+            assertThatThrownBy(() -> tls(half)).isInstanceOf(StartFailure.class);
         }
     }
 
@@ -235,5 +234,9 @@ class BalsaPropertiesTest {
                             .containsEntry("name", "balsa.session.ttl")
                             .containsEntry("defaultValue", "15s"));
         }
+    }
+
+    private static Optional<TlsOptions> tls(Map<String, String> values) {
+        return TlsProperties.of(bind(values), new Binder(new MapConfigurationPropertySource(values)));
     }
 }

@@ -12,7 +12,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,10 +44,6 @@ final class FilePerKey implements KeyLayout {
     /** The keys without the prefix, in ascending precedence. */
     private final List<String> names = new ArrayList<>();
 
-    /** A location such as {@code shop.yaml} named a prefix in earlier releases, so the keys below it still count. */
-    private final Optional<String> folder;
-
-    private final KeyLayout belowFolder = new KeyPerProperty();
     private final Map<String, Parsed> files = new HashMap<>();
     private boolean isStarting = true;
 
@@ -59,7 +54,6 @@ final class FilePerKey implements KeyLayout {
     FilePerKey(ConfigImport.File file, boolean isOfProfiles, Environment environment) {
         this.environment = environment;
         this.isYaml = file.isYaml();
-        this.folder = isOfProfiles || file.suffix().isEmpty() ? Optional.empty() : Optional.of(file.suffix() + "/");
         if (!isOfProfiles) {
             names.add(file.suffix());
             return;
@@ -73,13 +67,7 @@ final class FilePerKey implements KeyLayout {
     /** @throws StartFailure if a file is malformed at the first call, when there is no earlier version to keep */
     @Override
     public Map<String, Object> propertiesOf(Map<String, KeyValue> values) {
-        Map<String, KeyValue> below = new LinkedHashMap<>();
-        folder.ifPresent(prefix -> values.forEach((key, value) -> {
-            if (key.startsWith(prefix)) {
-                below.put(key.substring(prefix.length()), value);
-            }
-        }));
-        Map<String, Object> properties = new LinkedHashMap<>(belowFolder.propertiesOf(below));
+        Map<String, Object> properties = new LinkedHashMap<>();
         for (String name : names) {
             Parsed file =
                     files.compute(name, (same, last) -> values.containsKey(name) ? read(values.get(name), last) : null);

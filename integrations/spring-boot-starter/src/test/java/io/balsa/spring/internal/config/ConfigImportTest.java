@@ -183,9 +183,9 @@ class ConfigImportTest {
     }
 
     @Test
-    void aPrefixThatIsNamedLikeAFileStillWorks() {
+    void aPrefixThatIsNamedLikeAFileEndsWithASlash() {
         values.put("config/shop.yaml/db/pool-size", "10");
-        try (ConfigurableApplicationContext context = runClient("spring.config.import=balsa:config/shop.yaml")) {
+        try (ConfigurableApplicationContext context = runClient("spring.config.import=balsa:config/shop.yaml/")) {
             assertThat(context.getBean(Database.class).getPoolSize()).isEqualTo(10);
         }
     }

@@ -143,13 +143,23 @@ final class BackendLease implements LockLease {
                 place.map(frame -> ", which it acquired in " + frame).orElse(""));
     }
 
-    /** Makes this lease part of a scope. It renews itself from now on, whatever the options say. */
+    /** The lease behind one that a {@link LeasingLock} has handed out; empty for that of another implementation. */
+    static Optional<BackendLease> behind(LockLease lease) {
+        return (lease instanceof ForwardingLease handed ? handed.lease : lease) instanceof BackendLease own
+                ? Optional.of(own)
+                : Optional.empty();
+    }
+
+    /** Makes this lease part of a scope. */
     synchronized void joinScope(LockScope owner) {
-        if (state != State.HELD) {
-            return;
+        if (state == State.HELD) {
+            scope = owner;
         }
-        scope = owner;
-        if (!autoRenew) {
+    }
+
+    /** The lease renews itself from now on, whatever the options say. */
+    synchronized void startRenewing() {
+        if (state == State.HELD && !autoRenew) {
             autoRenew = true;
             watchOver();
         }

@@ -37,7 +37,14 @@ public interface DistributedLock extends AutoCloseable {
      *
      * <p>If a lock is lost before the work has begun, the call releases the others, and acquires all again within the same wait.
      *
-     * <p>Begin and commit a database transaction inside the work. One that encloses this call commits after the release, and can lose updates.
+     * <p>With the Spring Boot starter, a transaction that encloses this call and is not read-only keeps the lock until
+     * it completes, and is rolled back if the lock is lost. Its later calls for that key go on under the same lock.
+     * Without the starter, Balsa can't see a transaction, so begin and commit it inside the work.
+     *
+     * <p>If the work returns an incomplete {@link CompletionStage} or {@link java.util.concurrent.Future}, the call
+     * returns it at once, and the lock is held until it completes. A lost lock fails a {@link CompletableFuture}; other
+     * keys are released a second later. Cancelling the future or timing it out releases the lock, even if the work goes
+     * on, so prefer {@link #withLockAsync}.
      *
      * <p>If this object is closed meanwhile, the work is notified as if the lock were lost, and has one second to stop.
      *
@@ -61,7 +68,17 @@ public interface DistributedLock extends AutoCloseable {
      */
     default <T, E extends Exception> T withLock(Collection<String> keys, LockTimes times, LockedWork<T, E> work)
             throws E {
-        return ScopedCalls.call(this, keys, times, work);
+        return ScopedCalls.call(this, keys, times, true, work);
+    }
+
+    /**
+     * Like {@link #withLock(Collection, LockTimes, LockedWork)}, but an enclosing transaction does not keep the locks.
+     * Use it only for work that the transaction does not commit, such as a call to another service: the next holder
+     * can't see uncommitted writes. A key that the transaction already keeps stays held.
+     */
+    default <T, E extends Exception> T withLockReleasedBeforeCommit(
+            Collection<String> keys, LockTimes times, LockedWork<T, E> work) throws E {
+        return ScopedCalls.call(this, keys, times, false, work);
     }
 
     /**

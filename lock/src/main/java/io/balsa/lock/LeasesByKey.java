@@ -37,6 +37,11 @@ final class LeasesByKey {
             }
         }
 
+        /** The lease no longer depends on the requesting thread, so that thread may wait for it. */
+        void detach() {
+            thread.clear();
+        }
+
         boolean isUnreleased() {
             return lease != null;
         }

@@ -1,5 +1,7 @@
 package io.balsa.lock;
 
+import io.balsa.lock.observers.EnclosingTransactions;
+import io.balsa.lock.observers.SourcedLease;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The locks of one piece of work, renewed until the scope is closed. Applications call {@link DistributedLock#withLock}. This class is for
@@ -34,11 +37,12 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     private static final Log LOG = Log.of(LockScope.class);
 
     /** How long work has to stop before its locks are taken away. */
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     /** Bounds the requests of one scope in flight, and the grants that a busy key wastes. */
     private static final int MAX_BATCH_KEYS = 64;
 
+    private final DistributedLock locks;
     private final List<String> keys;
     private final LockTimes times;
     private final long beganNanos;
@@ -55,11 +59,13 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     /** Whether a batch has met a busy key. Further batches would mostly be released again. */
     private volatile boolean isContended;
 
-    LockScope(Collection<String> keys, LockTimes times) {
-        this(keys, times, SystemClock.INSTANCE.nanoTime(), false);
+    LockScope(DistributedLock locks, Collection<String> keys, LockTimes times) {
+        this(locks, keys, times, SystemClock.INSTANCE.nanoTime(), false);
     }
 
-    private LockScope(Collection<String> keys, LockTimes times, long beganNanos, boolean isRetry) {
+    private LockScope(
+            DistributedLock locks, Collection<String> keys, LockTimes times, long beganNanos, boolean isRetry) {
+        this.locks = locks;
         this.beganNanos = beganNanos;
         this.isRetry = isRetry;
         this.keys = keys.stream()
@@ -80,14 +86,18 @@ public final class LockScope implements HeldLocks, AutoCloseable {
      * @throws IllegalArgumentException if there is no key
      */
     public static LockScope acquire(DistributedLock locks, Collection<String> keys, LockTimes times) {
-        return new LockScope(keys, times).acquire(locks);
+        return new LockScope(locks, keys, times).acquire(Optional.empty());
     }
 
-    /** Returns this scope, or the one that has replaced it after a loss. */
-    LockScope acquire(DistributedLock locks) {
+    /**
+     * Returns this scope, or the one that has replaced it after a loss.
+     *
+     * @param transactions a key that one of them keeps for the calling thread is reentered
+     */
+    LockScope acquire(Optional<EnclosingTransactions> transactions) {
         LockScope scope = this;
         try {
-            while (!scope.acquireAll(locks)) {
+            while (!scope.acquireAll(transactions)) {
                 LockScope lost = scope;
                 scope = lost.nextAttempt();
                 lost.close();
@@ -100,11 +110,14 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     }
 
     /** Returns false if a key was lost meanwhile. */
-    private boolean acquireAll(DistributedLock locks) {
+    private boolean acquireAll(Optional<EnclosingTransactions> transactions) {
         try {
             while (leases.size() < keys.size()) {
                 String key = keys.get(leases.size());
-                if (locks instanceof LeasingLock own && mayBatch(own)) {
+                Optional<EnclosingTransactions.Share> kept = transactions.flatMap(each -> each.reenter(locks, key));
+                if (kept.isPresent()) {
+                    reenter(new SharedLease(kept.get()));
+                } else if (locks instanceof LeasingLock own && mayBatch(own)) {
                     addBatch(LockFutures.joinOrCancel(
                             own.acquireFreePrefix(nextBatch(), times.ttl(), true), "acquire lock '" + key + "'"));
                 } else {
@@ -127,8 +140,8 @@ public final class LockScope implements HeldLocks, AutoCloseable {
      * The first key goes alone, so that scopes with the same keys queue there and don't take each other's later ones. A scope that can't wait
      * never batches: two of them could each get a key that the other needs, and both fail.
      */
-    private boolean mayBatch(LeasingLock locks) {
-        return locks.acquiresInBatches()
+    private boolean mayBatch(LeasingLock own) {
+        return own.acquiresInBatches()
                 && !leases.isEmpty()
                 && !isContended
                 && nextBatch().size() > 1
@@ -177,7 +190,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
                     times.maxWait(),
                     "it was granted, but lost before the work began; raise the TTL if that recurs");
         }
-        return new LockScope(keys, times, beganNanos, true);
+        return new LockScope(locks, keys, times, beganNanos, true);
     }
 
     /**
@@ -185,7 +198,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
      *
      * @param caller its completion cancels the wait
      */
-    CompletableFuture<Void> acquireAsync(DistributedLock locks, CompletableFuture<?> caller) {
+    CompletableFuture<Void> acquireAsync(CompletableFuture<?> caller) {
         if (leases.size() == keys.size() || hasLostKey() || caller.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -193,7 +206,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             CompletableFuture<List<LockLease>> batch = own.acquireFreePrefix(nextBatch(), times.ttl(), false);
             caller.whenComplete((value, failure) -> batch.cancel(false));
             return batch.thenAcceptAsync(this::addBatch, ApplicationThreads.shared())
-                    .thenCompose(added -> acquireAsync(locks, caller));
+                    .thenCompose(added -> acquireAsync(caller));
         }
         String key = keys.get(leases.size());
         CompletableFuture<Optional<LockLease>> request =
@@ -201,7 +214,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         caller.whenComplete((value, failure) -> request.cancel(false));
         return request.thenAccept(
                         lease -> add(lease.orElseThrow(() -> new LockNotAcquiredException(key, times.maxWait()))))
-                .thenComposeAsync(added -> acquireAsync(locks, caller), ApplicationThreads.shared());
+                .thenComposeAsync(added -> acquireAsync(caller), ApplicationThreads.shared());
     }
 
     private Duration waitLeft() {
@@ -211,27 +224,53 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     }
 
     private void add(LockLease lease) {
-        leases.add(new ScopedLease(lease));
-        if ((lease instanceof ForwardingLease handle ? handle.lease : lease) instanceof BackendLease own) {
-            own.joinScope(this);
-        } else {
-            renewLater(lease, times.ttl().dividedBy(3).minus(lease.renewed()));
+        leases.add(new ScopedLease(lease, new AtomicReference<>()));
+        BackendLease.behind(lease).ifPresent(own -> own.joinScope(this));
+        LeaseRenewals.start(lease, times.ttl(), () -> !closed.isDone());
+        limitHoldOnceComplete();
+    }
+
+    /**
+     * The calls that share a lease still exclude each other, so this waits for work that an earlier one has left
+     * running.
+     */
+    private void reenter(SharedLease shared) {
+        Duration wait = waitLeft();
+        AtomicReference<CompletableFuture<Void>> lastWork = ((ScopedLease) shared.lease).lastWork;
+        // First, so that a failure releases the share.
+        leases.add(new ScopedLease(shared, lastWork));
+        CompletableFuture<Void> earlier = lastWork.get();
+        if (earlier != null && !earlier.isDone()) {
+            CompletableFuture<Boolean> isFree = earlier.thenApply(finished -> true);
+            Runnable cancel = ApplicationThreads.schedule(wait, () -> isFree.complete(false));
+            isFree.whenComplete((free, failure) -> cancel.run());
+            if (!LockFutures.joinOrCancel(isFree, "acquire lock '" + shared.key() + "'")) {
+                throw new LockNotAcquiredException(
+                        shared.key(),
+                        times.maxWait(),
+                        "an earlier withLock of this transaction still works under it; let that work finish first");
+            }
         }
+        limitHoldOnceComplete();
+    }
+
+    private void limitHoldOnceComplete() {
         if (leases.size() == keys.size() && times.maxHold().isPresent()) {
             Runnable cancel = ApplicationThreads.schedule(times.maxHold().get(), Urgent.task(this::overrun));
             closed.thenRun(cancel);
         }
     }
 
-    /** Renews the lease of another implementation, at the pace of {@link BackendLease}. */
-    private void renewLater(LockLease lease, Duration delay) {
-        ApplicationThreads.schedule(delay.isNegative() ? Duration.ZERO : delay, () -> {
-            if (!closed.isDone() && lease.isValid()) {
-                Futures.begin(() -> lease.renewAsync(times.ttl()))
-                        .whenComplete((isHeld, failure) ->
-                                renewLater(lease, times.ttl().dividedBy(failure == null ? 3 : 12)));
-            }
-        });
+    /** Notes that work begins. A call that reenters one of the keys waits until the future is complete. */
+    void beginWork(CompletableFuture<Void> finished) {
+        leases.forEach(lease -> lease.lastWork.set(finished));
+    }
+
+    /** Closes this scope after work that goes on without the thread that acquired it. */
+    void closeAfter(CompletableFuture<Void> finished) {
+        leases.forEach(each ->
+                BackendLease.behind(each.lease).ifPresent(own -> own.origin().detach()));
+        finished.thenRun(this::closeAsync);
     }
 
     private void overrun() {
@@ -279,6 +318,10 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             throw new IllegalArgumentException("'" + key + "' is not one of the locked keys, " + keys);
         }
         return leases.get(index);
+    }
+
+    List<String> keys() {
+        return keys;
     }
 
     /** The leases in the order of their keys. */
@@ -380,9 +423,27 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     }
 
     /** A lease for which the revocation of its scope is a loss. */
-    private final class ScopedLease extends ForwardingLease {
-        ScopedLease(LockLease lease) {
+    private final class ScopedLease extends ForwardingLease implements SourcedLease {
+        /**
+         * The end of the latest work of {@code withLock} under this grant, or null. The scopes that share the grant
+         * share this too.
+         */
+        private final AtomicReference<CompletableFuture<Void>> lastWork;
+
+        ScopedLease(LockLease lease, AtomicReference<CompletableFuture<Void>> lastWork) {
             super(lease);
+            this.lastWork = lastWork;
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean isFrom(DistributedLock other) {
+            return locks == other
+                    || (locks instanceof LeasingLock own
+                            && other instanceof LeasingLock theirs
+                            && own.isExclusive()
+                            && theirs.isExclusive()
+                            && own.sharesKeysWith(theirs));
         }
 
         @Override

@@ -1,40 +1,100 @@
 package io.balsa.lock;
 
-import io.balsa.lock.observers.WithLockObservers;
+import io.balsa.lock.observers.EnclosingTransactions;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.WorkInterrupter;
-import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs the work of {@link DistributedLock#withLock} in a {@link LockScope}. */
 // Each continuation passes its outcome to the caller's future.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ScopedCalls {
-    private static final Log LOG = Log.of(ScopedCalls.class);
-    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
-
     private ScopedCalls() {}
 
+    /** @param untilCommit whether the caller's transaction keeps the locks */
     static <T, E extends Exception> T call(
-            DistributedLock locks, Collection<String> keys, LockTimes times, LockedWork<T, E> work) throws E {
+            DistributedLock locks, Collection<String> keys, LockTimes times, boolean untilCommit, LockedWork<T, E> work)
+            throws E {
         Objects.requireNonNull(work, "work");
-        LockScope attempt = new LockScope(keys, times);
-        WithLockObservers.notifyOf(keys);
+        Optional<EnclosingTransactions> transactions = EnclosingTransactions.installed();
+        LockScope attempt = new LockScope(locks, keys, times);
         while (true) {
-            try (LockScope scope = attempt.acquire(locks)) {
-                HeldRun<T> run = WhileHeld.runWhileHeld(scope.asOneLease(), () -> work.run(scope));
+            try (BlockingCall call = new BlockingCall(untilCommit ? transactions : Optional.empty())) {
+                LockScope scope = call.acquire(attempt, transactions);
+                HeldRun<T> run = WhileHeld.runWhileHeld(scope.asOneLease(), () -> call.run(work));
                 if (hasStarted(run) || scope.isRevoked()) {
-                    return ScopedCalls.<T, E>resultOf(run, scope, keys);
+                    T value = ScopedCalls.<T, E>resultOf(run, scope);
+                    call.follow(value);
+                    return value;
                 }
                 attempt = scope.nextAttempt();
+            }
+        }
+    }
+
+    /**
+     * One attempt of a blocking call. Closing it releases the locks, unless the work's future or the caller's
+     * transaction needs them.
+     */
+    private static final class BlockingCall implements AutoCloseable {
+        private final Optional<EnclosingTransactions> keepers;
+        private final CompletableFuture<Void> finished = new CompletableFuture<>();
+        private LockScope scope;
+        private boolean hasStarted;
+        private boolean isFollowed;
+
+        BlockingCall(Optional<EnclosingTransactions> keepers) {
+            this.keepers = keepers;
+        }
+
+        LockScope acquire(LockScope attempt, Optional<EnclosingTransactions> transactions) {
+            scope = attempt.acquire(transactions);
+            return scope;
+        }
+
+        <T, E extends Exception> T run(LockedWork<T, E> work) throws E {
+            scope.beginWork(finished);
+            hasStarted = true;
+            return work.run(scope);
+        }
+
+        void follow(Object value) {
+            ReturnedFutures.follow(value, scope, finished);
+            isFollowed = true;
+        }
+
+        @Override
+        public void close() {
+            if (scope == null) {
+                return;
+            }
+            boolean isKept = false;
+            try {
+                if (!isFollowed) {
+                    finished.complete(null);
+                }
+                // Also after a failure: the caller may catch it, and commit what the work has written.
+                isKept = hasStarted && keepers.isPresent() && keepers.get().keep(scope, scope.keys(), finished);
+            } finally {
+                if (!isKept) {
+                    release();
+                }
+            }
+        }
+
+        private void release() {
+            if (finished.isDone()) {
+                scope.close();
+            } else {
+                scope.closeAfter(finished);
             }
         }
     }
@@ -45,8 +105,7 @@ final class ScopedCalls {
 
     // The work throws only E and unchecked exceptions.
     @SuppressWarnings("unchecked")
-    private static <T, E extends Exception> T resultOf(HeldRun<T> run, LockScope scope, Collection<String> keys)
-            throws E {
+    private static <T, E extends Exception> T resultOf(HeldRun<T> run, LockScope scope) throws E {
         if (run instanceof HeldRun.Lost<T> lost) {
             throw scope.lost(
                     lost.started(), lost.value().orElse(null), lost.failure().orElse(null));
@@ -54,13 +113,7 @@ final class ScopedCalls {
         if (run instanceof HeldRun.Failed<T> failed) {
             throw (E) failed.failure();
         }
-        T value = run.orElseThrow();
-        if (value instanceof CompletionStage && !HAS_WARNED.getAndSet(true)) {
-            LOG.warn(
-                    "withLock releases {} without waiting for the future that its work returned; withLockAsync would wait",
-                    keys);
-        }
-        return value;
+        return run.orElseThrow();
     }
 
     static <T> CompletableFuture<T> callAsync(
@@ -68,16 +121,15 @@ final class ScopedCalls {
             Collection<String> keys,
             LockTimes times,
             LockedWork<? extends CompletionStage<T>, ?> work) {
-        AsyncCall<T> call = new AsyncCall<>(locks, Objects.requireNonNull(work, "work"), new CompletableFuture<>());
-        call.attempt(new LockScope(keys, times));
+        AsyncCall<T> call = new AsyncCall<>(Objects.requireNonNull(work, "work"), new CompletableFuture<>());
+        call.attempt(new LockScope(locks, keys, times));
         return call.result();
     }
 
-    private record AsyncCall<T>(
-            DistributedLock locks, LockedWork<? extends CompletionStage<T>, ?> work, CompletableFuture<T> result) {
+    private record AsyncCall<T>(LockedWork<? extends CompletionStage<T>, ?> work, CompletableFuture<T> result) {
 
         void attempt(LockScope scope) {
-            scope.acquireAsync(locks, result)
+            scope.acquireAsync(result)
                     .whenCompleteAsync(
                             (acquired, failure) -> proceed(scope, Futures.unwrap(failure)),
                             ApplicationThreads.shared());

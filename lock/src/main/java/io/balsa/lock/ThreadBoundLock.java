@@ -19,9 +19,9 @@ import java.util.concurrent.locks.Lock;
  * Reentering keeps the first TTL. A thread that has acquired the key in another way, such as a lease or a read lock of the same session, gets
  * an {@link IllegalStateException} instead of waiting for itself.
  *
- * <p>Unlike a lock of the JDK, this lock can be lost. {@link #unlock} then throws {@link LockLostException}, but the work is
- * already done. Use {@link #lease} to hear of a loss earlier. Use locks with automatic renewal
- * ({@link LockOptions#renewing}), or this lock is lost when its TTL ends.
+ * <p>The lock is renewed until it is unlocked, whatever the {@link LockOptions} say. Unlike a lock of the JDK, it is
+ * lost if the renewals fail for a whole TTL. {@link #unlock} then throws {@link LockLostException}, but the work is
+ * already done. Use {@link #lease} to hear of a loss earlier.
  *
  * <p>If the service fails, {@link #lock}, {@link #lockInterruptibly} and {@link #tryLock} throw
  * {@link io.balsa.raft.client.RequestException} instead of waiting forever.
@@ -58,6 +58,8 @@ public final class ThreadBoundLock implements Lock {
     private static final class Hold {
         private final LockLease lease;
         private int count = 1;
+        /** The renewals read it on another thread. */
+        private volatile boolean isUnlocked;
 
         Hold(LockLease lease) {
             this.lease = lease;
@@ -68,7 +70,7 @@ public final class ThreadBoundLock implements Lock {
      * Creates a lock for one key.
      *
      * @param locks the locks to acquire it from; they stay open
-     * @param ttl the TTL of its leases
+     * @param ttl how long the lock outlives a process that has crashed or is disconnected
      */
     public ThreadBoundLock(DistributedLock locks, String key, Duration ttl) {
         this.locks = Objects.requireNonNull(locks, "locks");
@@ -178,7 +180,9 @@ public final class ThreadBoundLock implements Lock {
             if (HOLDS.get() == null) {
                 HOLDS.set(new HashMap<>());
             }
-            HOLDS.get().put(name, new Hold(acquired.get()));
+            Hold first = new Hold(acquired.get());
+            HOLDS.get().put(name, first);
+            LeaseRenewals.start(first.lease, ttl, () -> !first.isUnlocked);
         }
         return acquired.isPresent();
     }
@@ -205,6 +209,7 @@ public final class ThreadBoundLock implements Lock {
         if (held.count > 0) {
             return;
         }
+        held.isUnlocked = true;
         HOLDS.get().remove(name);
         if (HOLDS.get().isEmpty()) {
             // The thread may belong to a pool that outlives the application's class loader.

@@ -48,6 +48,23 @@ class ThreadBoundLockTest {
     }
 
     @Test
+    void isRenewedUntilItIsUnlockedWhateverTheOptionsSay() {
+        session.grantsRenewals();
+        lock.lock();
+        lock.lock();
+        lock.unlock();
+        for (int i = 0; i < 60; i++) {
+            time.advanceMillis(1_000);
+        }
+        assertThat(lock.lease().orElseThrow().isValid()).isTrue();
+        lock.unlock();
+        long renewals = locks.metrics().renewals();
+        time.advanceMillis(60_000);
+        assertThat(locks.metrics().renewals()).isEqualTo(renewals);
+        assertThat(session.released).hasSize(1);
+    }
+
+    @Test
     void objectsOfOneNameAreOneLock() {
         ThreadBoundLock same = new ThreadBoundLock(locks, "orders", TTL);
         lock.lock();

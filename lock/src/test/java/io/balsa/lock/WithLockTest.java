@@ -11,8 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The details of scoped calls. The contract tests run them on each backend. */
 class WithLockTest {
@@ -52,6 +55,60 @@ class WithLockTest {
         assertThatThrownBy(() -> locks.withLockAsync("a", WAIT, broken).join())
                 .hasCauseInstanceOf(StackOverflowError.class);
         assertThat(session.released).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReturnedFutureKeepsTheLockUntilItCompletes(boolean fails) {
+        session.grantsRenewals();
+        CompletableFuture<String> returned = locks.withLock("a", WAIT, this::start);
+        assertThat(returned).isSameAs(work);
+        for (int i = 0; i < 30; i++) {
+            time.advanceMillis(1_000);
+        }
+        assertThat(started.join().isValid()).isTrue();
+        assertThat(SelfWaits.certainWait(locks, "a"))
+                .as("its thread may wait for it")
+                .isEmpty();
+        if (fails) {
+            work.completeExceptionally(new IllegalStateException());
+        } else {
+            work.complete("done");
+        }
+        assertThat(session.released).hasSize(1);
+    }
+
+    @Test
+    void soDoAMinimalStageAndAFutureWithoutCallbacks() {
+        FutureTask<String> task = new FutureTask<>(() -> "done");
+        for (Object future : List.of(work.minimalCompletionStage(), task)) {
+            locks.withLock(future.getClass().getName(), WAIT, held -> future);
+        }
+        assertThat(locks.metrics().held()).isEqualTo(2);
+        work.complete("done");
+        assertThat(locks.metrics().held()).isOne();
+        task.run();
+        await().until(() -> locks.metrics().held() == 0);
+    }
+
+    @Test
+    void aCompleteFutureKeepsNoLock() {
+        for (Object future :
+                List.of(CompletableFuture.completedFuture(""), CompletableFuture.failedStage(new Error()))) {
+            locks.withLock("a", WAIT, held -> future);
+            assertThat(locks.metrics().held()).isZero();
+        }
+    }
+
+    @Test
+    void aLossFailsAReturnedFuture() {
+        CompletableFuture<String> returned = locks.withLock(List.of("a", "b"), TIMES, this::start);
+        // The fake session grants it again.
+        locks.acquire("b", WAIT).close();
+        assertThatThrownBy(returned::join)
+                .hasCauseInstanceOf(LockLostException.class)
+                .hasMessageContaining("'b'");
+        await().until(() -> locks.metrics().held() == 0);
     }
 
     @Test

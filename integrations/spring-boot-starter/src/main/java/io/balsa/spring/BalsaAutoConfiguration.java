@@ -4,7 +4,6 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.CallTracing;
-import io.balsa.spring.internal.held.EarlyReleaseWarning;
 import io.balsa.spring.internal.node.AutoMode;
 import io.balsa.spring.internal.node.ClusterNodesText;
 import io.balsa.spring.internal.node.EmbeddedNode;
@@ -86,11 +85,5 @@ public class BalsaAutoConfiguration {
     @ConditionalOnMissingBean
     DistributedLock balsaLocks(Session session) {
         return NativeLock.on(session, LockOptions.renewing());
-    }
-
-    @Bean
-    @Lazy(false)
-    EarlyReleaseWarning balsaEarlyReleaseWarning() {
-        return new EarlyReleaseWarning();
     }
 }

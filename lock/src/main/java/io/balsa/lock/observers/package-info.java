@@ -1,2 +1,2 @@
-/** Lets the Spring Boot starter check the context in which locks are used. Internal. */
+/** Lets the Spring Boot starter tie the locks of {@code withLock} to its caller's transaction. Internal. */
 package io.balsa.lock.observers;

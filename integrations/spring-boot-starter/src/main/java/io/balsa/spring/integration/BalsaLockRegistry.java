@@ -1,13 +1,10 @@
 package io.balsa.spring.integration;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.lock.LockLease;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.spring.LockingThreads;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
@@ -32,18 +29,13 @@ import org.springframework.scheduling.TaskScheduler;
 // The interfaces have type parameters in Spring Integration 7, and none in 6.5.
 @SuppressWarnings("rawtypes")
 public final class BalsaLockRegistry extends LockingThreads implements ExpirableLockRegistry, RenewableLockRegistry {
-    private static final int RENEWALS_IN_TTL = 3;
-
     private final DistributedLock locks;
     private final Duration ttl;
     private final String keyPrefix;
     private final KnownLocks known = new KnownLocks();
-    private volatile TaskScheduler renewalScheduler;
 
     /**
-     * A registry over locks that should renew their leases by themselves ({@link io.balsa.lock.LockOptions#renewing}). Otherwise
-     * set a scheduler by {@link #setRenewalTaskScheduler}, or call {@link #renewLock(Object)}: a lock that is not renewed is lost when its
-     * time to live is over.
+     * A registry whose locks are renewed while they are held, whatever the options of {@code locks} say.
      *
      * @param locks not closed with the registry
      * @param ttl for how long the cluster keeps a lock after its process died
@@ -80,30 +72,14 @@ public final class BalsaLockRegistry extends LockingThreads implements Expirable
                 key,
                 ttl,
                 lockTtl -> new ThreadBoundLock(locks, keyPrefix + key, lockTtl),
-                this::renewRegularly,
                 // Refers to the lock while it is locked, because an application may obtain it again to unlock it.
                 this::begin,
                 this::end);
     }
 
-    // A renewal that fails is followed by the next one.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private Runnable renewRegularly(LockLease lease, Duration leaseTtl) {
-        TaskScheduler scheduler = renewalScheduler;
-        if (scheduler == null) {
-            return () -> {};
-        }
-        Duration period = leaseTtl.dividedBy(RENEWALS_IN_TTL);
-        Future<?> renewals = scheduler.scheduleAtFixedRate(
-                () -> lease.renewAsync(leaseTtl), Instant.now().plus(period), period);
-        return () -> renewals.cancel(false);
-    }
-
-    /** Lets a scheduler renew locks while they are held. Only for locks that don't renew themselves. */
+    /** Does nothing: the locks renew themselves. */
     @Override
-    public void setRenewalTaskScheduler(TaskScheduler scheduler) {
-        renewalScheduler = scheduler;
-    }
+    public void setRenewalTaskScheduler(TaskScheduler scheduler) {}
 
     /** Does nothing: the registry forgets unused locks by itself. */
     @Override
@@ -112,7 +88,7 @@ public final class BalsaLockRegistry extends LockingThreads implements Expirable
     }
 
     /**
-     * Renews a lock that the calling thread holds. Locks that renew themselves don't need it.
+     * Renews a lock that the calling thread holds. That is optional, since it also renews itself.
      *
      * @throws IllegalMonitorStateException if the calling thread does not hold the lock
      * @throws IllegalStateException if the lock was lost

@@ -1,6 +1,5 @@
 package io.balsa.spring.integration;
 
-import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.RequestException;
@@ -11,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.dao.CannotAcquireLockException;
@@ -27,7 +25,6 @@ final class RegistryLock implements Lock {
     private final String key;
     private final Duration ttl;
     private final Function<Duration, ThreadBoundLock> cluster;
-    private final BiFunction<LockLease, Duration, Runnable> renewals;
     private final Consumer<RegistryLock> locked;
     private final Consumer<RegistryLock> unlocked;
     private final Lock exposed;
@@ -39,9 +36,6 @@ final class RegistryLock implements Lock {
     /** The lease of the lock of the cluster, while the local lock is owned. */
     private ThreadBoundLock owned;
 
-    /** Ends the renewals. */
-    private Runnable stopRenewals;
-
     /** One way to acquire the lock of the cluster. */
     @FunctionalInterface
     private interface Attempt<E extends Exception> {
@@ -51,7 +45,6 @@ final class RegistryLock implements Lock {
     /**
      * @param ttl the TTL for callers that give none
      * @param cluster makes a lock of the cluster with a time to live
-     * @param renewals renews a lease until its result is run
      * @param locked called by the thread that has got the lock of the cluster
      * @param unlocked called when that thread has released it
      */
@@ -59,13 +52,11 @@ final class RegistryLock implements Lock {
             String key,
             Duration ttl,
             Function<Duration, ThreadBoundLock> cluster,
-            BiFunction<LockLease, Duration, Runnable> renewals,
             Consumer<RegistryLock> locked,
             Consumer<RegistryLock> unlocked) {
         this.key = key;
         this.ttl = ttl;
         this.cluster = cluster;
-        this.renewals = renewals;
         this.locked = locked;
         this.unlocked = unlocked;
         this.exposed = LocksWithTtl.expose(this);
@@ -128,7 +119,8 @@ final class RegistryLock implements Lock {
             ThreadBoundLock lock = isNested ? owned : cluster.apply(lockTtl);
             if (attempt.acquires(lock)) {
                 if (!isNested) {
-                    own(lock, lockTtl);
+                    owned = lock;
+                    locked.accept(this);
                 }
                 acquired = true;
             }
@@ -142,24 +134,9 @@ final class RegistryLock implements Lock {
         }
     }
 
-    private void own(ThreadBoundLock lock, Duration lockTtl) {
-        try {
-            stopRenewals = renewals.apply(lock.lease().orElseThrow(), lockTtl);
-        } catch (RuntimeException e) {
-            // A scheduler that was shut down refuses renewals.
-            lock.unlock();
-            throw e;
-        }
-        owned = lock;
-        locked.accept(this);
-    }
-
     @Override
     public void unlock() {
         requireOwner("unlock");
-        if (local.getHoldCount() == 1) {
-            stopRenewals.run();
-        }
         boolean wasValid = owned.lease().orElseThrow().isValid();
         try {
             owned.unlock();

@@ -34,7 +34,6 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Checks the locks of a registry as Spring Integration uses them, between two sessions that stand for two processes. */
 @Timeout(60)
@@ -264,19 +263,13 @@ class BalsaLockRegistryTest extends OneNodeTest {
     }
 
     @Test
-    void aSchedulerRenewsLocksThatDontDoSoThemselves() {
-        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
-        scheduler.initialize();
+    void locksAreRenewedWhateverTheirOptionsSay() {
         DistributedLock locks = NativeLock.on(one.session());
         BalsaLockRegistry registry = new BalsaLockRegistry(locks, Duration.ofSeconds(6), "integration/");
-        registry.setRenewalTaskScheduler(scheduler);
         Lock lock = registry.obtain(key);
         lock.lock();
         Awaitility.await().until(() -> locks.metrics().renewals() > 1);
         lock.unlock();
-        assertThat(scheduler.getScheduledThreadPoolExecutor().getQueue())
-                .allMatch(renewal -> ((Future<?>) renewal).isCancelled());
-        scheduler.shutdown();
         locks.close();
     }
 

@@ -96,7 +96,15 @@ final class LockInterceptor implements MethodInterceptor {
         LockedCalls running = calls.get();
         // Registered before the lock is acquired, so that the end of the application also ends the wait.
         try (Works.Work work = running.works().begin()) {
-            CallKeys keys = new CallKeys(names, HeldByThread::find);
+            DistributedLock source = locks.get();
+            CallKeys keys = new CallKeys(names, key -> HeldByThread.find(key, source));
+            if (keys.missing().isEmpty()
+                    && names.stream().anyMatch(key -> HeldByThread.find(key).isEmpty())) {
+                // A key comes from withLock, which has refreshed no entity.
+                try (HeldLock lock = HeldLock.reentering(keys, running)) {
+                    return runFirst(call, lock, work);
+                }
+            }
             Optional<Permit> reentered = keys.sameAsCaller();
             if (reentered.isPresent()) {
                 try {
@@ -112,7 +120,7 @@ final class LockInterceptor implements MethodInterceptor {
             }
             LockScope scope = null;
             try {
-                scope = LockScope.acquire(locks.get(), keys.missing(), guard.times());
+                scope = LockScope.acquire(source, keys.missing(), guard.times());
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
             } catch (LockNotAcquiredException held) {
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
@@ -134,17 +142,22 @@ final class LockInterceptor implements MethodInterceptor {
             }
             if (scope != null) {
                 try (HeldLock lock = new HeldLock(keys, scope, scope::closeAsync, running)) {
-                    HeldByThread.keepForTransaction(lock);
-                    if (properties.refreshEntities()) {
-                        PersistenceContexts.lockAcquired(lock, call);
-                    }
-                    return run(call, lock, work);
+                    return runFirst(call, lock, work);
                 }
             }
         }
         LOG.debug("{} is skipped: a lock of {} is held", call.getMethod(), names);
         Object skipped = Skipped.value(call.getMethod());
         return guard.kind() == ResultKind.FUTURE ? CompletableFuture.completedFuture(skipped) : skipped;
+    }
+
+    /** Runs a method with a key that no annotated method holds yet. */
+    private Object runFirst(MethodInvocation call, HeldLock lock, Works.Work work) throws Throwable {
+        HeldByThread.keepForTransaction(lock);
+        if (properties.refreshEntities()) {
+            PersistenceContexts.lockAcquired(lock, call);
+        }
+        return run(call, lock, work);
     }
 
     private Admission admission(MethodInvocation call, LockGuard guard, Class<?> type) {

@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.held;
 
+import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.statemachine.session.Registration;
 import java.util.ArrayDeque;
@@ -35,6 +36,12 @@ public final class HeldByThread {
     public static Optional<Held> find(String key) {
         Optional<Held> running = find(key, all());
         return running.isPresent() || !HAS_TRANSACTIONS ? running : CallersTransaction.find(key);
+    }
+
+    /** Like {@link #find(String)}, including a lock of {@code withLock} that the calling thread's transaction keeps. */
+    public static Optional<Held> find(String key, DistributedLock locks) {
+        Optional<Held> annotated = find(key);
+        return annotated.isPresent() || !HAS_TRANSACTIONS ? annotated : WithLockTransactions.find(locks, key);
     }
 
     /** The lock of this key among those of a caller. */

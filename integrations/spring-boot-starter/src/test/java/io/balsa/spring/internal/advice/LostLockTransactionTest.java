@@ -3,7 +3,6 @@ package io.balsa.spring.internal.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.fencing.JdbcFence;
@@ -17,7 +16,6 @@ import io.balsa.spring.TestApplications;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -25,9 +23,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -271,25 +266,5 @@ class LostLockTransactionTest {
         assertThatThrownBy(() -> account.locked(body))
                 .isInstanceOfSatisfying(LockLostException.class, lost -> assertThat(lost.outcome())
                         .isEqualTo(LockLostException.Outcome.FAILED));
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void withLockInsideATransactionWarnsOnce(CapturedOutput output) {
-        DistributedLock locks = application.getBean(DistributedLock.class);
-        TransactionTemplate transaction =
-                new TransactionTemplate(application.getBean(PlatformTransactionManager.class));
-        locks.withLock("right", Duration.ZERO, held -> transaction.execute(status -> balance()));
-        transaction.executeWithoutResult(status -> account.locked(LostLockTransactionTest::addOne));
-        for (String key : List.of("read-only", "first", "second")) {
-            transaction.setReadOnly(key.equals("read-only"));
-            transaction.executeWithoutResult(status -> {
-                locks.withLock(key, Duration.ZERO, held -> balance());
-                assertThat(locks.isLocked(key)).isFalse();
-            });
-        }
-        assertThat(output.getAll().lines().filter(line -> line.contains("before the enclosing transaction")))
-                .isNotEmpty()
-                .allMatch(line -> line.contains("[first]"));
     }
 }

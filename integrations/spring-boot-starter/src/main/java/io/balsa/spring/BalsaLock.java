@@ -36,9 +36,13 @@ import java.lang.annotation.Target;
  *   <li>A run of a {@link org.springframework.scheduling.annotation.Scheduled} method is left out while the cluster does not answer, with
  *       one warning for an outage. Other callers get a {@link io.balsa.raft.client.RequestException}.
  *   <li>A call within such a method for the same key, in the same thread or reactive chain, goes on under the same lock.
- *   <li>Like each annotation of Spring, it counts for calls from other beans. A call from the same object takes no lock: a warning at
- *       the start names such calls. Private, static and final methods end the start with an error.
+ *   <li>Like each annotation of Spring, it counts for calls from other beans. The start fails if the method is private,
+ *       static or final, is a lifecycle callback such as {@code @PostConstruct}, or is called on {@code this} by a
+ *       method without {@code @BalsaLock} or {@code @LeaderOnly}. A caller that may be guarded, such as a private
+ *       method or a lambda, gets a warning.
  * </ul>
+ *
+ * <p>Each time other than {@code 0} needs a unit, as in {@code 60s}.
  *
  * <p>Within one reactive transaction, make calls for the same key sequentially, as with {@code concatMap}. A concurrent call
  * waits for the lock that the transaction holds, and times out.
@@ -62,7 +66,8 @@ public @interface BalsaLock {
 
     /**
      * The key of the lock. Expressions of Spring stand in <code>#{…}</code>, and see the parameters of the method: {@code #id}, or
-     * {@code #p0} for the first one. Placeholders of the configuration stand in <code>${…}</code>.
+     * {@code #p0} for the first one. Placeholders of the configuration stand in <code>${…}</code>. A parameter outside
+     * the braces fails the start, and an expression whose value is a list fails the call: see {@link #keys}.
      */
     String value() default "";
 

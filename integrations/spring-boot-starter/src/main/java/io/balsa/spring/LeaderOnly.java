@@ -31,7 +31,9 @@ import java.lang.annotation.Target;
  *   <li>It is also for futures of nothing or of an {@code Optional}, for a {@code Mono} or a {@code Flux}, and for Kotlin suspend functions.
  *       The leadership covers their work until it completes, and is checked for each subscription. When it ends, subscriptions are cancelled
  *       and fail with a {@link io.balsa.lock.LockLostException}. On a class, it counts for publishers of values only if they are scheduled.
- *   <li>Like each annotation of Spring, it counts for calls from other beans and from Spring's scheduler, not from the same object.
+ *   <li>Like each annotation of Spring, it counts for calls from other beans and from Spring's scheduler, not from the
+ *       same object. The start fails for such a call, and for a lifecycle callback that has the annotation itself, as
+ *       with {@link BalsaLock}.
  * </ul>
  */
 @Documented

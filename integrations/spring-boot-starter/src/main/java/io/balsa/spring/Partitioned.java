@@ -15,6 +15,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * completes at once. {@code @Async} and {@code @Cacheable} do not apply to the method. With {@link LeaderOnly}, the leader owns all partitions.
  *
  * <p>The instance joins and leaves the group in the same lifecycle phase as the elections of {@link LeaderOnly}. All attributes may have placeholders.
+ * Each time other than {@code 0} needs a unit.
  */
 @Documented
 @Reflective

@@ -6,6 +6,7 @@ import io.balsa.lock.Partitions;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.spring.internal.advice.AnnotationTimes;
 import io.balsa.spring.internal.advice.GuardPostProcessor;
 import io.balsa.spring.internal.advice.LeaderGuardedMethods;
 import io.balsa.spring.internal.advice.WorkerAdvice;
@@ -31,7 +32,6 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -109,7 +109,8 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
             String count = resolve(annotation.count());
             require(count.matches("-?\\d{1,9}"), "the count '" + count + "' is not an integer");
             Partitions.Builder builder = Partitions.of(session, name, Integer.parseInt(count))
-                    .revocationTimeout(duration(annotation.revocationTimeout()));
+                    .revocationTimeout(duration("revocationTimeout", annotation.revocationTimeout()));
+            Duration restartWait = duration("restartWait", annotation.restartWait());
             String id = resolve(annotation.instanceId());
             // All instances would share an unresolved placeholder as their id, and only one would work.
             require(!id.contains("${") && !name.contains("${"), "a placeholder has no value");
@@ -118,7 +119,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
             election.ifPresent(own -> own.observe(() -> joinOrLeave(name)));
             if (!id.isEmpty()) {
                 // The next leader must not wait for its predecessor.
-                builder.instanceId(id, election.isPresent() ? Duration.ZERO : duration(annotation.restartWait()));
+                builder.instanceId(id, election.isPresent() ? Duration.ZERO : restartWait);
             }
             Method invocable = AopUtils.selectInvocableMethod(method, beans.getType(bean));
             ReflectionUtils.makeAccessible(invocable);
@@ -142,8 +143,8 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
         return String.valueOf(beans.resolveEmbeddedValue(text));
     }
 
-    private Duration duration(String text) {
-        return DurationStyle.detectAndParse(resolve(text));
+    private Duration duration(String attribute, String text) {
+        return AnnotationTimes.parse(attribute, resolve(text));
     }
 
     private void invoke(Method method, Object bean, Partition partition) throws Exception {

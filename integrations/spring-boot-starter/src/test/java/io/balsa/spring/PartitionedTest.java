@@ -71,6 +71,21 @@ class PartitionedTest extends OneNodeTest {
                 .hasStackTraceContaining("the count 'many' is not an integer"));
     }
 
+    static class WithoutUnits {
+        @Partitioned(name = "units", count = "1", restartWait = "${wait:0}", revocationTimeout = "${timeout:1s}")
+        void work(Partition partition) {}
+    }
+
+    @Test
+    void aTimeWithoutAUnitFailsTheStart() {
+        for (String property : new String[] {"wait=60", "timeout=60"}) {
+            application("1")
+                    .withBean(WithoutUnits.class)
+                    .withPropertyValues(property)
+                    .run(context -> assertThat(context).getFailure().hasStackTraceContaining("has no unit: '60'"));
+        }
+    }
+
     static class Report {
         private final CountDownLatch started = new CountDownLatch(4);
 

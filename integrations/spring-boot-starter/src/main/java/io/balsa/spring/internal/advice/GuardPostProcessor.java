@@ -26,9 +26,14 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
@@ -50,12 +55,15 @@ public final class GuardPostProcessor<G extends Guard> extends AbstractBeanFacto
     /** The leadership is checked first, so an instance that does not lead acquires no lock. */
     private static final int LEADER_ORDER = Ordered.LOWEST_PRECEDENCE - 10;
 
+    private static final String SELF_CALL_REMEDY = "move one of the two methods to another bean";
+
     private final String annotation;
     private final transient GuardedMethods<G> methods;
     private final transient Consumer<G> onFound;
     private final transient AdviceProperties properties;
     private final transient Advisor innermost;
     private final transient Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
+    private transient volatile ConfigurableListableBeanFactory beans;
 
     /**
      * @param annotation its name in messages
@@ -109,11 +117,20 @@ public final class GuardPostProcessor<G extends Guard> extends AbstractBeanFacto
     }
 
     @Override
+    public void setBeanFactory(BeanFactory factory) {
+        super.setBeanFactory(factory);
+        beans = factory instanceof ConfigurableListableBeanFactory listable ? listable : null;
+    }
+
+    @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
-        if (checked.add(type)) {
+        if (!checked.contains(type)) {
             check(type);
+            // Only now, so that a lazy bean or a prototype fails each time.
+            checked.add(type);
         }
+        methods.of(type).keySet().forEach(method -> requireNoCallback(type, method, beanName));
         Object processed = super.postProcessAfterInitialization(bean, beanName);
         if (!methods.of(type).isEmpty() && processed instanceof Advised proxy && proxy.indexOf(advisor) == 0) {
             place(proxy);
@@ -164,26 +181,55 @@ public final class GuardPostProcessor<G extends Guard> extends AbstractBeanFacto
             return;
         }
         guarded.keySet().forEach(method -> requireReachable(type, method));
+        SelfCalls.of(type, guarded.keySet()).forEach(this::report);
         guarded.values().forEach(onFound);
-        for (String call : SelfCalls.of(type, guarded.keySet())) {
-            LOG.warn(
-                    "{}, which has {}: such a call does not go through Spring, so the annotation has no effect there; move one of the two"
-                            + " methods to another bean",
-                    call,
-                    annotation);
+    }
+
+    private void report(SelfCalls.Call call) {
+        String problem = call.text() + ", which has " + annotation
+                + ": such a call does not go through Spring, so the annotation has no effect there";
+        if (call.isUnguarded()) {
+            throw new StartFailure(
+                    problem + "; " + SELF_CALL_REMEDY + ".",
+                    "Call the method through Spring: " + SELF_CALL_REMEDY + ".");
+        }
+        LOG.warn("{}; unless the caller is guarded already, {}", problem, SELF_CALL_REMEDY);
+    }
+
+    private void requireNoCallback(Class<?> type, Method method, String beanName) {
+        // On a class, LeaderOnly leaves these callbacks to every instance.
+        if (isCallback(type, method, beanName) && hasOwnGuard(method)) {
+            String remedy = "an @EventListener for ApplicationReadyEvent, LeadershipGainedEvent or ContextClosedEvent";
+            throw new StartFailure(
+                    nameOf(type, method) + " runs without " + annotation
+                            + " when Spring calls it as a @PostConstruct, @PreDestroy, init or destroy method; use "
+                            + remedy + ".",
+                    "Make the method " + remedy + ", which Spring calls through the bean's proxy.");
         }
     }
 
-    private void requireReachable(Class<?> type, Method method) {
-        // On a class, LeaderOnly leaves these callbacks to every instance.
-        if (hasAny(method, PostConstruct.class, PreDestroy.class)
-                && hasAny(method, BalsaLock.class, LeaderOnly.class)) {
-            LOG.warn(
-                    "{} runs without {} when Spring calls it as a @PostConstruct or @PreDestroy method; use an @EventListener for"
-                            + " ApplicationReadyEvent, LeadershipGainedEvent or ContextClosedEvent",
-                    nameOf(type, method),
-                    annotation);
+    private boolean isCallback(Class<?> type, Method method, String beanName) {
+        if (method.getParameterCount() > 0) {
+            return false;
         }
+        String name = method.getName();
+        if (beans != null && beans.containsBeanDefinition(beanName)) {
+            BeanDefinition definition = beans.getMergedBeanDefinition(beanName);
+            if (name.equals(definition.getInitMethodName()) || name.equals(definition.getDestroyMethodName())) {
+                return true;
+            }
+        }
+        return hasAny(method, PostConstruct.class, PreDestroy.class)
+                || (name.equals("afterPropertiesSet") && InitializingBean.class.isAssignableFrom(type))
+                || (name.equals("destroy") && DisposableBean.class.isAssignableFrom(type));
+    }
+
+    /** Whether the method itself, and not only its class, has one of the two annotations. */
+    static boolean hasOwnGuard(Method method) {
+        return hasAny(method, BalsaLock.class, LeaderOnly.class);
+    }
+
+    private void requireReachable(Class<?> type, Method method) {
         int modifiers = method.getModifiers();
         Optional<String> obstacle = Modifier.isPrivate(modifiers)
                 ? Optional.of("it is private")

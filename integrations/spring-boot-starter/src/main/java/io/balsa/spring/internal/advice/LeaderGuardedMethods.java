@@ -37,9 +37,7 @@ public final class LeaderGuardedMethods extends GuardedMethods<LeaderGuard> {
         if (ofType == null) {
             return null;
         }
-        // Publishers of values are queries, which all instances serve, unless the scheduler calls them.
-        boolean isJob = Skipped.isPossible(method) && (Skipped.needsNoValue(method) || isScheduled(method));
-        if (!isJob || !isCalledByOthers(method)) {
+        if (!isJob(method)) {
             requireNotScheduled(method, type);
             return null;
         }
@@ -50,6 +48,14 @@ public final class LeaderGuardedMethods extends GuardedMethods<LeaderGuard> {
                     "Start its work on LeadershipGainedEvent, and stop it on LeadershipLostEvent. Or put @LeaderOnly at single methods.");
         }
         return guard(ofType, method, type);
+    }
+
+    /** Whether the annotation of a class covers this method. */
+    static boolean isJob(Method method) {
+        // Publishers of values are queries, which all instances serve, unless the scheduler calls them.
+        return Skipped.isPossible(method)
+                && (Skipped.needsNoValue(method) || isScheduled(method))
+                && isCalledByOthers(method);
     }
 
     /** Such a method would run on each instance. */

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 
@@ -73,16 +72,7 @@ final class LockGuardedMethods extends GuardedMethods<LockGuard> {
     }
 
     private Duration duration(String attribute, String text) {
-        Duration duration;
-        try {
-            duration = DurationStyle.detectAndParse(resolved(text));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(attribute + " is not a duration such as 10s: '" + text + "'", e);
-        }
-        if (duration.isNegative()) {
-            throw new IllegalArgumentException(attribute + " is negative: " + text);
-        }
-        return duration;
+        return AnnotationTimes.parse(attribute, resolved(text));
     }
 
     /** Refuses methods whose work ends, or begins, after the lock is released. */

@@ -1,6 +1,5 @@
 package io.balsa.spring.internal.advice;
 
-import io.balsa.raft.logging.Log;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
@@ -29,8 +27,10 @@ import org.springframework.util.ObjectUtils;
 
 /** Makes the key of a lock from a text with expressions and the arguments of a call. Thread-safe. */
 final class LockKey {
-    private static final Log LOG = Log.of(LockKey.class);
     private static final Pattern VARIABLE = Pattern.compile("#(\\w+)[\\w.]*");
+    /** A quoted string that is joined with a variable, even one whose name is misspelled or was not compiled in. */
+    private static final Pattern CONCATENATION = Pattern.compile("'\\s*\\+\\s*#\\w|#\\w[\\w.]*\\s*\\+\\s*'");
+
     private static final SpelExpressionParser PARSER = new SpelExpressionParser();
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
@@ -38,7 +38,6 @@ final class LockKey {
     private final BeanFactory beans;
     private final List<Expression> parts;
     private final boolean expands;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     private LockKey(Method method, BeanFactory beans, List<Expression> parts, boolean expands) {
         this.method = method;
@@ -51,7 +50,8 @@ final class LockKey {
      * Reads a key such as {@code orders-#{#id}}.
      *
      * @param expands whether a collection or an array gives one key per element
-     * @throws IllegalArgumentException if it is empty, is not a valid expression, or names an unknown parameter
+     * @throws IllegalArgumentException if it is empty, is not a valid expression, names an unknown parameter, or has a
+     *     variable outside the braces
      */
     static LockKey parse(String text, boolean expands, Method method, BeanFactory beans) {
         if (text.isBlank()) {
@@ -69,22 +69,21 @@ final class LockKey {
         if (parts.stream()
                 .anyMatch(part ->
                         part instanceof LiteralExpression && namesVariable(part.getExpressionString(), method))) {
-            LOG.warn(
-                    "@BalsaLock at {} takes the variable in \"{}\" as literal text, so calls with different values share one lock; write \"{}\"",
-                    GuardPostProcessor.nameOf(method.getDeclaringClass(), method),
-                    text,
-                    corrected(text, parts));
+            throw new IllegalArgumentException("the variable in \"" + text
+                    + "\" is literal text, so the key would be the same for all its values; write \""
+                    + corrected(text, parts, method) + "\"");
         }
         return new LockKey(method, beans, parts, expands);
     }
 
     private static boolean namesVariable(String literal, Method method) {
-        return VARIABLE.matcher(literal).results().anyMatch(found -> variables(method)
-                .contains(found.group(1)));
+        return CONCATENATION.matcher(literal).find()
+                || VARIABLE.matcher(literal).results().anyMatch(found -> variables(method)
+                        .contains(found.group(1)));
     }
 
     /** The text is either a whole expression, as for {@code @Cacheable}, or a template that lacks braces. */
-    private static String corrected(String text, List<Expression> parts) {
+    private static String corrected(String text, List<Expression> parts, Method method) {
         if (parts.size() == 1 && text.matches("#[\\w.]+|.*['+(].*")) {
             return "#{" + text + "}";
         }
@@ -93,7 +92,8 @@ final class LockKey {
             String source = part.getExpressionString();
             template.append(
                     part instanceof LiteralExpression
-                            ? VARIABLE.matcher(source).replaceAll("#{$0}")
+                            ? VARIABLE.matcher(source)
+                                    .replaceAll(found -> variables(method).contains(found.group(1)) ? "#{$0}" : "$0")
                             : "#{" + source + "}");
         }
         return template.toString();
@@ -137,7 +137,10 @@ final class LockKey {
         return numbers;
     }
 
-    /** @throws IllegalArgumentException if the value of an expression is null, or has another text in each process */
+    /**
+     * @throws IllegalArgumentException if the value of an expression is null, is a list that does not expand, or has
+     *     another text in each process
+     */
     List<String> of(Object target, Object[] arguments) {
         MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(target, method, arguments, NAMES);
         context.setBeanResolver(new BeanFactoryResolver(beans));
@@ -161,12 +164,12 @@ final class LockKey {
         if (expands && ObjectUtils.isArray(value)) {
             return Arrays.asList(ObjectUtils.toObjectArray(value));
         }
-        if (value instanceof List && !hasWarned.getAndSet(true)) {
-            LOG.warn(
-                    "@BalsaLock at {} makes one key of the whole list {}, so calls whose lists only overlap run at the same time;"
-                            + " to lock each element, write @BalsaLock(keys = ...)",
-                    GuardPostProcessor.nameOf(method.getDeclaringClass(), method),
-                    part.getExpressionString());
+        if (value instanceof List && isSameTextEverywhere(value)) {
+            throw unusable(
+                    part,
+                    "is a list, and calls whose lists only overlap would run at the same time; lock each element with"
+                            + " @BalsaLock(keys = ...), or write #{" + part.getExpressionString()
+                            + ".toString()} for one key of the whole list");
         }
         return Collections.singletonList(value);
     }

@@ -202,7 +202,9 @@ class AnnotationPairsTest extends OneNodeTest {
         /** Why startup fails, or null. */
         String rejection() {
             if (balsa != Balsa.PARTITIONED) {
-                return null;
+                return isCallback() && balsa != Balsa.LEADER_ON_CLASS
+                        ? "when Spring calls it as a @PostConstruct"
+                        : null;
             }
             return switch (other) {
                 case SCHEDULED, POST_CONSTRUCT, PRE_DESTROY -> "no-arg method";
@@ -250,14 +252,18 @@ class AnnotationPairsTest extends OneNodeTest {
 
     public static class Subject {
         public void call(@NotNull String argument) {
-            run();
+            perform();
         }
 
         public void work(@NotNull Partition partition) {
-            run();
+            perform();
         }
 
         public void run() {
+            perform();
+        }
+
+        private void perform() {
             RetryContext retry = RetrySynchronizationManager.getContext();
             if (retry != null && retry.getRetryCount() == 0) {
                 throw new IllegalStateException("the first attempt");

@@ -5,23 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeaderOnly;
+import io.balsa.spring.TestApplications;
 import io.balsa.spring.internal.startup.StartFailure;
 import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -57,11 +56,69 @@ class GuardPostProcessorTest {
         void reload() {}
     }
 
+    static class Initializing implements InitializingBean {
+        @Override
+        @BalsaLock("a")
+        public void afterPropertiesSet() {}
+    }
+
+    static class Disposable implements DisposableBean {
+        @Override
+        @BalsaLock("a")
+        public void destroy() {}
+    }
+
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void aCallbackOnlyGetsAWarningSinceItsOtherCallsAreLocked(CapturedOutput log) {
-        process(new Reloading());
-        assertThat(log).contains("Reloading.reload runs without @BalsaLock");
+    void rejectsLifecycleCallbacks() {
+        for (Object bean : List.of(new Reloading(), new Initializing(), new Disposable())) {
+            assertThatThrownBy(() -> process(bean))
+                    .isInstanceOf(StartFailure.class)
+                    .hasMessageContainingAll("runs without @BalsaLock", "ApplicationReadyEvent");
+        }
+        TestApplications.single()
+                .withBean("bean", MonoWork.class, MonoWork::new, definition -> definition.setInitMethodName("locked"))
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("MonoWork.locked runs without"));
+    }
+
+    static class LikeCacheable {
+        @BalsaLock("'order-' + #id")
+        void locked(long id) {}
+    }
+
+    static class HoldWithoutUnit {
+        @BalsaLock(value = "a", holdAtMost = "60")
+        void locked() {}
+    }
+
+    static class WaitWithoutUnit {
+        @BalsaLock(value = "a", waitAtMost = "60")
+        void locked() {}
+    }
+
+    static class TtlWithoutUnit {
+        @BalsaLock(value = "a", ttl = "+60")
+        void locked() {}
+    }
+
+    static class NoWait {
+        @BalsaLock(value = "a", waitAtMost = "0", ttl = "PT1M", holdAtMost = "60ms")
+        void locked() {}
+    }
+
+    @Test
+    void rejectsALiteralVariableAndATimeWithoutAUnit() {
+        assertThatThrownBy(() -> process(new LikeCacheable()))
+                .isInstanceOf(StartFailure.class)
+                .hasMessageContaining("write \"#{'order-' + #id}\"");
+        for (Object bean : List.of(new HoldWithoutUnit(), new WaitWithoutUnit(), new TtlWithoutUnit())) {
+            assertThatThrownBy(() -> process(bean))
+                    .isInstanceOf(StartFailure.class)
+                    .hasMessageContainingAll("has no unit", "60s for seconds");
+        }
+        assertThat(methods.of(NoWait.class).values())
+                .extracting(guard -> guard.times().maxWait())
+                .containsExactly(Duration.ZERO);
     }
 
     static class Private {
@@ -194,32 +251,6 @@ class GuardPostProcessorTest {
         }
     }
 
-    static class CallsItself {
-        private CallsItself self;
-
-        @BalsaLock("a")
-        public void locked() {}
-
-        void direct() {
-            locked();
-        }
-
-        Runnable byReference() {
-            return this::locked;
-        }
-
-        Callable<String> byLambda() {
-            return () -> {
-                locked();
-                return "";
-            };
-        }
-
-        void throughSpring() {
-            self.locked();
-        }
-    }
-
     @Test
     void refusesMethodsThatSpringCanNotOverride() {
         assertThatThrownBy(() -> process(new Private()))
@@ -298,15 +329,5 @@ class GuardPostProcessorTest {
         assertThatThrownBy(() -> leaders.of(Poller.class)).hasMessageContaining("Spring starts and stops that");
         assertThatThrownBy(() -> leaders.of(Counter.class))
                 .hasMessageContaining("Counter.count, since the method returns a result");
-    }
-
-    @Test
-    void findsCallsThatDoNotGoThroughSpring() throws NoSuchMethodException {
-        Set<String> calls = SelfCalls.of(CallsItself.class, List.of(CallsItself.class.getMethod("locked")));
-        assertThat(calls)
-                .containsExactlyInAnyOrder(
-                        "CallsItself.direct calls CallsItself.locked",
-                        "CallsItself.byReference calls CallsItself.locked",
-                        "CallsItself.byLambda calls CallsItself.locked");
     }
 }

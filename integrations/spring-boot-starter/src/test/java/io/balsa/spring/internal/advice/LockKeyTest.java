@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /** Two processes must make the same key from equal values. */
@@ -42,7 +44,36 @@ class LockKeyTest {
     void isMadeOfValues() {
         assertThat(key("order-#{#p0.id}", new Order())).isEqualTo("order-7");
         assertThat(key("order-#{#p0}", new Position(7, 1))).isEqualTo("order-Position[order=7, number=1]");
-        assertThat(key("order-#{#p0}", List.of(1, 2))).isEqualTo("order-[1, 2]");
+        assertThat(key("room#general-#{#p0}#{'#order'}", 7)).isEqualTo("room#general-7#order");
+    }
+
+    @Test
+    void aListIsOneKeyOnlyOnRequest() {
+        for (List<Integer> ids : List.of(List.of(1, 2), List.of(1), List.<Integer>of())) {
+            assertThatThrownBy(() -> key("order-#{#p0}", ids))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("Orders.charge", "keys = ", "#{#p0.toString()}");
+            assertThat(key("order-#{#p0.toString()}", ids)).isEqualTo("order-" + ids);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    'order-' + #order       | #{'order-' + #order}
+                    'order-' + #misspelled  | #{'order-' + #misspelled}
+                    "#order"                | #{#order}
+                    "#order.id"             | #{#order.id}
+                    order-#p0               | order-#{#p0}
+                    room#a-#order-#{#p0}    | room#a-#{#order}-#{#p0}
+                    """)
+    void aVariableOutsideTheBracesIsRejectedWithTheCorrectedText(String text, String corrected) {
+        assertThatThrownBy(() -> key(text, 7))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageEndingWith("write \"" + corrected + "\"");
     }
 
     @Test

@@ -24,16 +24,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 
 /** The attributes {@code keys} and {@code holdAtMost}, and keys that probably don't mean what they say. */
-@ExtendWith(OutputCaptureExtension.class)
 class SeveralKeysTest extends OneNodeTest {
     private final DistributedLock locks = NativeLock.on(observer);
     private final LockedCalls calls = new LockedCalls(List.of());
@@ -62,24 +58,6 @@ class SeveralKeysTest extends OneNodeTest {
         Mono<String> never() {
             return Mono.never();
         }
-    }
-
-    static class Mistaken {
-        @BalsaLock("'account-' + #id")
-        String likeCacheable(long id) {
-            return CurrentLock.lease().key();
-        }
-
-        @BalsaLock("order-#id")
-        void withoutBraces(long id) {}
-
-        @BalsaLock("account-#{#ids}")
-        String ofList(List<Integer> ids) {
-            return CurrentLock.lease().key();
-        }
-
-        @BalsaLock("room#general-#{#id}")
-        void intended(long id) {}
     }
 
     @SuppressWarnings("unchecked")
@@ -163,15 +141,5 @@ class SeveralKeysTest extends OneNodeTest {
     void theMaximumHoldTimeStopsTheWork() {
         assertThatThrownBy(accounts::hang).isInstanceOf(LockLostException.class);
         assertThatThrownBy(accounts.never()::block).isInstanceOf(LockLostException.class);
-    }
-
-    @Test
-    void mistakenKeysKeepTheirNamesAndCauseAWarning(CapturedOutput output) {
-        Mistaken mistaken = guarded(new Mistaken());
-        assertThat(mistaken.likeCacheable(7)).isEqualTo("'account-' + #id");
-        assertThat(mistaken.ofList(List.of(1, 2))).isEqualTo("account-[1, 2]");
-        assertThat(output)
-                .contains("write \"#{'account-' + #id}\"", "write \"order-#{#id}\"", "Mistaken.ofList makes one key")
-                .doesNotContain("Mistaken.intended");
     }
 }

@@ -88,7 +88,7 @@ public final class JarProcess implements AutoCloseable {
      *
      * @param program the arguments of the JVM that name the program
      */
-    static JarProcess startProgram(
+    public static JarProcess startProgram(
             Path directory,
             Map<String, String> environment,
             List<String> wrapper,

@@ -110,7 +110,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             Optional<PeerCertificate> certificate =
                     port.certificateOf(tls.engine().getSession());
             certificateName = certificate.flatMap(PeerCertificate::commonName);
-            protection = certificate.isPresent() ? Protection.CERTIFICATE : Protection.TLS;
+            protection = protection.withTls(certificate.isPresent());
         } else if (event.equals(BodyAdmission.PROGRESS) && !isBusy) {
             awaitRequest(context);
         } else if (event.equals(BodyAdmission.WAITING)) {

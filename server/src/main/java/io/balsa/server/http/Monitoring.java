@@ -5,14 +5,17 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.config.MonitoringConfig;
+import io.balsa.server.config.ServerConfig;
 import io.balsa.server.http.PortPolicy.Content;
 import io.balsa.server.json.JsonObject;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -44,24 +47,28 @@ public final class Monitoring implements AutoCloseable {
     private volatile Optional<CoordinationNode> node = Optional.empty();
     private volatile String ownHost = "localhost";
 
-    /** @param isLoopback tests the address of a client */
+    /**
+     * @param openTls called only if the port serves HTTPS
+     * @param isLoopback tests the address of a client
+     */
     Monitoring(
             MonitoringConfig config,
             Path dataDirectory,
             Api api,
-            Optional<TlsOptions> tls,
+            PortPolicy policy,
+            Function<TlsOptions, TlsContext> openTls,
             List<String> hosts,
             Predicate<InetAddress> isLoopback) {
         hostNames.add(hosts);
         hostNames.add(config.endpoints().stream().map(HostAndPort::host).toList());
-        policy = new PortPolicy(tls, config.usesTls());
+        this.policy = policy;
         gate = new Gate(policy);
         if (config.endpoints().isEmpty()) {
             metrics = null;
             port = Optional.empty();
             return;
         }
-        Optional<TlsContext> context = policy.servesHttps() ? tls.map(TlsContext::open) : Optional.empty();
+        Optional<TlsContext> context = policy.servesHttps() ? policy.tls().map(openTls) : Optional.empty();
         metrics = new MetricsPage(dataDirectory, config.interval());
         pages.addQuick("/livez", probes::live).addQuick("/readyz", probes::ready);
         pages.addFixed("/metrics", guarded(Content.NUMBERS, this::scrape));
@@ -99,13 +106,26 @@ public final class Monitoring implements AutoCloseable {
      * @throws io.balsa.raft.tls.TlsFileException if the port uses TLS, and a file can't be used
      */
     public static Monitoring open(MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls) {
-        return open(config, dataDirectory, api, tls, List.of());
+        PortPolicy policy = new PortPolicy(tls, config.usesTls(), Optional.empty());
+        return new Monitoring(
+                config, dataDirectory, api, policy, TlsContext::open, List.of(), InetAddress::isLoopbackAddress);
     }
 
-    /** The same, where requests may also name these hosts: those of the node, and of its reverse proxies. */
-    public static Monitoring open(
-            MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls, List<String> hosts) {
-        return new Monitoring(config, dataDirectory, api, tls, hosts, InetAddress::isLoopbackAddress);
+    /** The same for a server. Requests may also name its hosts and those of its reverse proxies. */
+    public static Monitoring open(ServerConfig server, Api api) {
+        MonitoringConfig config = server.monitoring();
+        List<String> hosts = new ArrayList<>(config.allowedHosts());
+        hosts.addAll(List.of(
+                HostAndPort.parse(server.self().endpoint()).host(), server.clientAddress(), server.bindAddress()));
+        config.endpoints().forEach(endpoint -> hosts.add(endpoint.host()));
+        return new Monitoring(
+                config,
+                server.dataDirectory(),
+                api,
+                new PortPolicy(server.tls(), config.usesTls(), server.security().insecure()),
+                tls -> TlsContext.ofNode(tls, server.nodeId().name(), hosts),
+                hosts,
+                InetAddress::isLoopbackAddress);
     }
 
     private void addFixed(String path, Supplier<Page> page) {
@@ -130,7 +150,11 @@ public final class Monitoring implements AutoCloseable {
     }
 
     private CompletableFuture<Page> scrape(Call call) {
-        if (!gate.isOpen() || !policy.allows(call.protection(), Content.NAMES)) {
+        // A scraper on loopback gets no less than one on another host.
+        boolean isPlainAndAnonymous = call.protection() == Protection.LOOPBACK
+                && policy.needsUser(call.protection())
+                && !call.headers().contains(HttpHeaderNames.AUTHORIZATION);
+        if (!gate.isOpen() || !policy.allows(call.protection(), Content.NAMES) || isPlainAndAnonymous) {
             return CompletableFuture.completedFuture(metrics.withoutNames());
         }
         return gate.answer(

@@ -1,5 +1,6 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
 import java.util.Optional;
 
@@ -9,10 +10,11 @@ import java.util.Optional;
  *
  * @param tls of the node; empty if its connections are in plain text
  * @param isHttpsOnly the setting {@code http.tls}
+ * @param insecure what the node has declared
  */
-record PortPolicy(Optional<TlsOptions> tls, boolean isHttpsOnly) {
+record PortPolicy(Optional<TlsOptions> tls, boolean isHttpsOnly, Optional<InsecureMode> insecure) {
     /** A node without TLS. */
-    static final PortPolicy PLAIN = new PortPolicy(Optional.empty(), false);
+    static final PortPolicy PLAIN = new PortPolicy(Optional.empty(), false, Optional.empty());
 
     /** What a page reveals. */
     enum Content {
@@ -31,24 +33,41 @@ record PortPolicy(Optional<TlsOptions> tls, boolean isHttpsOnly) {
     }
 
     private boolean hasClusterKey() {
-        return false;
+        return tls.filter(TlsOptions::isClusterKey).isPresent();
+    }
+
+    /** Whether the node's other ports still accept plain text, so that this one keeps its clients too. */
+    private boolean isMovingToTls() {
+        return insecure.filter(mode -> mode == InsecureMode.ACCEPT_TLS || mode == InsecureMode.DIAL_TLS)
+                .isPresent();
     }
 
     boolean allows(Protection connection, Content content) {
         if (connection.isEncrypted() || tls.isEmpty()) {
             return true;
         }
+        if (isHttpsOnly || isMovingToTls()) {
+            return !isHttpsOnly;
+        }
         return switch (content) {
-            case NUMBERS -> !isHttpsOnly;
-            case NAMES -> !servesHttps() && connection == Protection.LOOPBACK;
-            case VALUES -> false;
+            case NUMBERS -> true;
+            case NAMES -> connection == Protection.LOOPBACK;
+            case VALUES -> connection == Protection.LOOPBACK && hasClusterKey();
         };
     }
 
     /** Whether the client must be a user of the cluster, so that it is rejected while there are none. */
     boolean needsUser(Protection connection) {
-        return connection == Protection.TLS
-                && (hasClusterKey() || tls.orElseThrow().clientsNeedCertificate());
+        if (tls.isEmpty() || (isMovingToTls() && !isHttpsOnly)) {
+            return false;
+        }
+        return switch (connection) {
+            case CERTIFICATE -> false;
+            case TLS -> tls.get().clientsNeedCertificate() || insecure.isEmpty();
+            case LOOPBACK_TLS -> tls.get().clientsNeedCertificate();
+            // A proxy on loopback passes on the requests of any host.
+            case LOOPBACK, NONE -> hasClusterKey();
+        };
     }
 
     /** The response to a request that is not {@linkplain #allows allowed}. */

@@ -8,6 +8,9 @@ enum Protection {
     /** TLS, without a valid client certificate. */
     TLS,
 
+    /** The same from a loopback address. */
+    LOOPBACK_TLS,
+
     /** Plain text from a loopback address, as from a proxy on the node's host. */
     LOOPBACK,
 
@@ -15,6 +18,14 @@ enum Protection {
     NONE;
 
     boolean isEncrypted() {
-        return this == CERTIFICATE || this == TLS;
+        return this == CERTIFICATE || this == TLS || this == LOOPBACK_TLS;
+    }
+
+    /** The protection of a plain connection after its TLS handshake. */
+    Protection withTls(boolean hasCertificate) {
+        if (hasCertificate) {
+            return CERTIFICATE;
+        }
+        return this == LOOPBACK || this == LOOPBACK_TLS ? LOOPBACK_TLS : TLS;
     }
 }

@@ -25,7 +25,6 @@ import io.balsa.transaction.groups.LeftTransactions;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -155,9 +154,7 @@ public final class NodeStart {
                         .endpoints()
                         .forEach(each -> NodeSecurity.requireLoopback(port, each, SettingNames.SERVER));
             }
-            List<String> hosts = new ArrayList<>(config.monitoring().allowedHosts());
-            hosts.addAll(List.of(config.self().endpoint(), config.clientAddress(), config.bindAddress()));
-            return Monitoring.open(config.monitoring(), config.dataDirectory(), HttpApi.API, config.tls(), hosts);
+            return Monitoring.open(config, HttpApi.API);
         } catch (UncheckedIOException failure) {
             throw new CommandFailure(
                     ExitCode.CANNOT_LISTEN, config.monitoring().endpointsKey() + ": " + failure.getMessage(), failure);

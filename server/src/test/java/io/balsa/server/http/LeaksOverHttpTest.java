@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.http.api.HttpApi;
@@ -75,7 +76,14 @@ class LeaksOverHttpTest {
         withoutTls = Monitoring.open(config, directory, HttpApi.API, Optional.empty());
         withoutTls.show(node);
         Optional<TlsOptions> tls = Optional.of(TlsOptions.trusting(directory.resolve("authority.pem")));
-        remote = new Monitoring(config, directory, HttpApi.API, tls, List.of(), address -> false);
+        remote = new Monitoring(
+                config,
+                directory,
+                HttpApi.API,
+                new PortPolicy(tls, false, Optional.empty()),
+                TlsContext::open,
+                List.of(),
+                address -> false);
         remote.show(node, new Users(client -> {
             CHECKED.add(client);
             return node.user(client);

@@ -8,6 +8,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.client.FaultyProxy;
 import io.balsa.raft.node.CompactionPolicy;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TestCertificates;
 import java.io.IOException;
 import java.time.Duration;
@@ -112,9 +113,13 @@ class SlowLinkGroupsTest extends GroupFixture {
     void anEntry(boolean hasTls) throws Exception {
         List<RaftGroup<Words>> pair = startPair(hasTls);
         slowDown(pair);
+        long lastIndex = pair.get(0).status().lastIndex();
 
         get(Words.propose(pair.get(0), "word=" + LARGE));
 
+        assertThat(pair.get(0).status().lastIndex())
+                .as("one entry, despite the resends")
+                .isEqualTo(lastIndex + 1);
         assertSentOnce(pair.get(1).id().value());
     }
 
@@ -199,6 +204,55 @@ class SlowLinkGroupsTest extends GroupFixture {
         get(Words.propose(leaders.get(1), "word=small"));
         get(large);
 
+        assertThat(leaderChanges).isEmpty();
+    }
+
+    /** The leader of "busy" keeps the link full, while the replica of "failing" on one host throws in its state. */
+    @ParameterizedTest(name = "the leader halts: {0}")
+    @ValueSource(booleans = {true, false})
+    void aHaltedReplicaGetsNoCreditForTheSignsOfItsHost(boolean isLeader) throws Exception {
+        addProxies("n1", "n2");
+        List<RaftGroup<Words>> busy = new ArrayList<>();
+        List<RaftGroup<Words>> failing = new ArrayList<>();
+        for (String id : proxies.keySet()) {
+            RaftGroups host =
+                    describe(RaftGroups.builder(id), id).balanceLeaders(false).open();
+            open.add(host);
+            busy.add(host.start("busy", Words::new));
+            failing.add(host.start("failing", Words::new));
+        }
+        for (int i = 0; i < 2; i++) {
+            get(Words.propose(busy.get(i), "ready=yes"));
+            get(Words.propose(failing.get(i), "ready=yes"));
+        }
+        int sender = busy.indexOf(leaderOf(busy));
+        RaftGroup<Words> leader = failing.get(sender);
+        get(leader.transferLeadership(leader.id()));
+        RaftGroup<Words> halting = failing.get(isLeader ? sender : 1 - sender);
+        RaftGroup<Words> survivor = failing.get(isLeader ? 1 - sender : sender);
+        CompletableFuture<Void> isLinkBusy = new CompletableFuture<>();
+        CompletableFuture<Void> isApplying = new CompletableFuture<>();
+        open.add(0, () -> isLinkBusy.complete(null));
+        get(halting.read(
+                ReadConsistency.LINEARIZABLE,
+                state -> state.inCommand = () -> {
+                    isApplying.complete(null);
+                    isLinkBusy.join();
+                    throw new IllegalStateException("planted");
+                }));
+        var unused = Words.propose(leader, "word=small");
+        get(isApplying);
+        slowDown(busy);
+        FaultyProxy link = proxies.get(busy.get(1 - sender).id().value());
+        var large = Words.propose(busy.get(sender), "word=" + LARGE.repeat(2));
+        await(() -> link.uploadedBytes() > BYTES_PER_SECOND);
+
+        isLinkBusy.complete(null);
+
+        await(() -> survivor.status().leader().isEmpty());
+        assertThat(large).as("the frame that keeps the link busy").isNotDone();
+        proxies.values().forEach(proxy -> proxy.limitTo(Integer.MAX_VALUE));
+        get(large);
         assertThat(leaderChanges).isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.Refusal;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ final class GroupTable implements Introductions.Groups {
     private final Map<String, NettyGroupTransport> all = new ConcurrentHashMap<>();
 
     private final Map<String, NettyGroupTransport> started = new ConcurrentHashMap<>();
+    private final StoppedGroups stopped = new StoppedGroups();
     private final UnknownGroups unknown;
 
     GroupTable(NodeId self) {
@@ -35,11 +37,14 @@ final class GroupTable implements Introductions.Groups {
     /** From now on the group receives messages. */
     void start(NettyGroupTransport group) {
         started.put(group.name(), group);
+        stopped.started(group.name());
     }
 
     /** Returns false if the group was removed before. */
     boolean remove(NettyGroupTransport group) {
-        started.remove(group.name(), group);
+        if (started.remove(group.name(), group)) {
+            stopped.stopped(group.name(), System.nanoTime());
+        }
         return all.remove(group.name(), group);
     }
 
@@ -55,6 +60,11 @@ final class GroupTable implements Introductions.Groups {
     /** The names of the groups that have started. */
     Collection<String> started() {
         return started.keySet();
+    }
+
+    /** See {@link StoppedGroups}. */
+    List<Integer> stoppedHashes() {
+        return stopped.hashes(System.nanoTime());
     }
 
     // ---- events on the connections ---------------------------------------------------------------------------------
@@ -100,8 +110,13 @@ final class GroupTable implements Introductions.Groups {
         find(NettyGroupTransports.ONLY_GROUP).ifPresent(NettyGroupTransport::added);
     }
 
-    void signOfLife(NodeId peer) {
-        started.values().forEach(group -> group.signOfLife(peer));
+    /** @param stoppedThere the groups for which the sign does not count; see {@link StoppedGroups} */
+    void signOfLife(NodeId peer, Set<Integer> stoppedThere) {
+        for (NettyGroupTransport group : started.values()) {
+            if (stoppedThere.isEmpty() || !stoppedThere.contains(StoppedGroups.hashOf(group.name()))) {
+                group.signOfLife(peer);
+            }
+        }
     }
 
     void connected(NodeId peer) {

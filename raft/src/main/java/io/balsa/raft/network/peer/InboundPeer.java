@@ -14,6 +14,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The last handler of a connection that a peer opened to this server. It receives the messages of that peer, for all groups. */
@@ -34,14 +35,15 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
 
         /** The peer's frames arrive slowly; see {@link FrameDelay}. */
         default void onSlowFrames() {}
+
+        /** The groups for which this server's signs of life don't count; see {@link StoppedGroups}. */
+        default List<Integer> stoppedGroups() {
+            return List.of();
+        }
     }
 
     private static final PeerFrame KEEP_ALIVE_REPLY = PeerFrame.newBuilder()
             .setKeepAlive(PeerFrame.KeepAlive.getDefaultInstance())
-            .build();
-
-    private static final PeerFrame SLOW_FRAMES_REPLY = PeerFrame.newBuilder()
-            .setKeepAlive(PeerFrame.KeepAlive.newBuilder().setSlowFrames(true))
             .build();
 
     private final NodeId self;
@@ -98,7 +100,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
             receiver.onMemberMessage(received.memberMessage());
         } else {
             receiver.onKeepAlive(received.keepAlive());
-            reply(context, received.keepAlive().getSlowFrames() ? SLOW_FRAMES_REPLY : KEEP_ALIVE_REPLY);
+            reply(context, received.keepAlive().getSlowFrames() ? signOfLife() : KEEP_ALIVE_REPLY);
         }
     }
 
@@ -120,7 +122,7 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
     private void watch(ChannelHandlerContext context, boolean isSlow) {
         if (isSlow) {
             // The peer's keep-alive waits behind its frames, and without a response it would close this connection.
-            reply(context, delay.isTrickle() ? KEEP_ALIVE_REPLY : SLOW_FRAMES_REPLY);
+            reply(context, delay.isTrickle() ? KEEP_ALIVE_REPLY : signOfLife());
             if (!delay.isTrickle()) {
                 receiver.onSlowFrames();
             }
@@ -136,6 +138,14 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
         if (context.channel().isActive()) {
             watch(context, delay.waited(System.nanoTime()));
         }
+    }
+
+    private PeerFrame signOfLife() {
+        return PeerFrame.newBuilder()
+                .setKeepAlive(PeerFrame.KeepAlive.newBuilder()
+                        .setSlowFrames(true)
+                        .addAllStoppedGroups(receiver.stoppedGroups()))
+                .build();
     }
 
     private static void reply(ChannelHandlerContext context, PeerFrame keepAlive) {

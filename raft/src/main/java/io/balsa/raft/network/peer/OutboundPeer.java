@@ -83,7 +83,7 @@ final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
         FrameChecks.require(frame.hasKeepAlive(), "a message on a connection that this server opened");
         if (awaitsSignOfLife && frame.getKeepAlive().getSlowFrames()) {
             awaitsSignOfLife = false;
-            all.signOfLife(connection.peer());
+            all.signOfLife(connection.peer(), frame.getKeepAlive());
         }
     }
 

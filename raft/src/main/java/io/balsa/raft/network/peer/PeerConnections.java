@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -259,8 +260,13 @@ final class PeerConnections {
             introductions.hear(peer, news);
             addresses.hear(peer, news.getMemberNamesList());
             if (news.getSlowFrames()) {
-                signOfLife(peer);
+                signOfLife(peer, news);
             }
+        }
+
+        @Override
+        public List<Integer> stoppedGroups() {
+            return groups.stoppedHashes();
         }
 
         @Override
@@ -441,15 +447,16 @@ final class PeerConnections {
         return PeerFrame.newBuilder()
                 .setKeepAlive(facts.addTo(introductions.news())
                         .setSlowFrames(hasSlowFrames)
-                        .addAllMemberNames(tls.checksNames() ? addresses.names() : List.of()))
+                        .addAllMemberNames(tls.checksNames() ? addresses.names() : List.of())
+                        .addAllStoppedGroups(hasSlowFrames ? groups.stoppedHashes() : List.of()))
                 .build();
     }
 
     /** See {@link io.balsa.raft.port.Transport.Receiver#onSignOfLife}. */
-    void signOfLife(NodeId peer) {
+    void signOfLife(NodeId peer, PeerFrame.KeepAlive sign) {
         gate.signOfLife(peer);
         memberMessages.signOfLife(peer);
-        groups.signOfLife(peer);
+        groups.signOfLife(peer, Set.copyOf(sign.getStoppedGroupsList()));
     }
 
     /** Whether the server that answered is the wanted one. */

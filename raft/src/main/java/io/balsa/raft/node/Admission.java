@@ -245,7 +245,10 @@ final class Admission {
         if (!confirmByLease(read) || applier.tryServe(read)) {
             return;
         }
-        if (applier.hasOwnThread()) {
+        // Behind commands, a batch would stay open while they are applied, and its second check would name further
+        // ones.
+        boolean wouldWaitTwice = read.isBatch() && read.atIndex() > applier.lastApplied();
+        if (applier.hasOwnThread() && !wouldWaitTwice) {
             // The driver would only name the same index, at the cost of another thread switch.
             read.confirmLateReadsBy(this::confirmByLease);
             applier.serve(read);

@@ -136,6 +136,27 @@ class LeaseBatchTest {
     }
 
     @Test
+    void aBatchBehindQueuedCommandsWaitsOnlyForThose() {
+        applier.doWork();
+        applier.committed(commit());
+        long index = core.commitIndex();
+        Functions behind = new Functions();
+        response = admission.admitRead(new ClientRequest.Read(ReadConsistency.LEASE, 0, new byte[0], 600_000), behind);
+        behind.join(1);
+        for (Request read : atDriver) {
+            read.seal();
+            applier.serve(index, List.of((ReadRequest) read));
+        }
+
+        assertThat(commit()).isNotEmpty();
+        applier.doWork();
+        applier.doWork();
+
+        assertThat(behind.seen).containsExactly(index, index);
+        assertThat(response).isDone();
+    }
+
+    @Test
     void aReadThatStaysAloneKeepsTheIndexOfItsAdmission() {
         clock.nowNanos += MINUTE_NANOS;
         applier.doWork();

@@ -56,6 +56,7 @@ final class DriverRequests {
     private final CommitWindow window = new CommitWindow();
     private final DurationListeners waits = new DurationListeners("waits of commands");
     private final ProposalQueue waiting;
+    private final ResentCommands resends;
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
     private final NextLeaderRequests nextLeader;
@@ -83,6 +84,7 @@ final class DriverRequests {
         this.backpressure = backpressure;
         this.notLeader = notLeader;
         this.waiting = new ProposalQueue(applier.cost(), window, parts.envelopes(), waits::tell);
+        this.resends = new ResentCommands(parts.envelopes());
         this.proposals = new ProposalBatcher(
                 core, parts.watch().fence(), parts.appendedProposals(), delay, window, lastRequestId, tick);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
@@ -115,6 +117,9 @@ final class DriverRequests {
                 continue;
             }
             if (request instanceof Proposal proposal) {
+                if (resends.tryJoin(proposal)) {
+                    continue;
+                }
                 if (proposal.isUpkeep()) {
                     waiting.addUpkeep(proposal, now, atOnce -> proposals.add(atOnce, now));
                 } else if (!waitsForFollower && waiting.tryBypass(proposal, backlog())) {
@@ -161,6 +166,7 @@ final class DriverRequests {
         if (rejection.isPresent()) {
             proposal.answer(rejection.get());
         } else {
+            resends.proposed(proposal);
             proposals.add(proposal, now);
         }
     }

@@ -18,6 +18,9 @@ class Proposal extends Request {
     /** Null for nearly all commands, which are not traced. */
     private final CommandTrace trace;
 
+    /** Null for nearly all commands. Set before the proposal is handed over, which publishes it. */
+    private Consumer<ClientResponse> observer;
+
     /** An ordinary command. */
     Proposal(byte[] command, RequestTable table) {
         this(command, false, table);
@@ -96,6 +99,24 @@ class Proposal extends Request {
     /** Null unless the command is traced. */
     CommandTrace trace() {
         return trace;
+    }
+
+    /** Passes the response of a single command to an observer too, before its client gets it. */
+    void onResponse(Consumer<ClientResponse> newObserver) {
+        observer = newObserver;
+    }
+
+    final void notifyObserver(ClientResponse response) {
+        Consumer<ClientResponse> known = observer;
+        if (known != null) {
+            known.accept(response);
+        }
+    }
+
+    @Override
+    void respond(ClientResponse response) {
+        notifyObserver(response);
+        super.respond(response);
     }
 
     @Override

@@ -114,6 +114,7 @@ final class ProposalRun extends Proposal {
     }
 
     private void pass(int first, List<ClientResponse> some) {
+        notifyObserver(some.get(0));
         for (int i = 0; i < some.size(); i++) {
             table().failures().count(some.get(i));
         }

@@ -10,6 +10,7 @@ import java.io.IOException;
 public final class CommandEnvelopes {
     private static final int SESSION = Command.SESSION_FIELD_NUMBER << 3;
     private static final int SEQUENCE = Command.SEQUENCE_FIELD_NUMBER << 3;
+    private static final int USER = Command.USER_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int AFTER = Command.AFTER_FIELD_NUMBER << 3;
     private static final int SESSION_CHECK = Command.SESSION_CHECK_FIELD_NUMBER << 3;
 
@@ -30,6 +31,7 @@ public final class CommandEnvelopes {
         long sequence = 0;
         long after = 0;
         long check = 0;
+        String user = "";
         boolean isRenewal = false;
         try {
             CodedInputStream input = CodedInputStream.newInstance(command);
@@ -37,6 +39,7 @@ public final class CommandEnvelopes {
                 switch (tag) {
                     case SESSION -> session = input.readUInt64();
                     case SEQUENCE -> sequence = input.readUInt64();
+                    case USER -> user = input.readString();
                     case AFTER -> after = input.readUInt64();
                     case SESSION_CHECK -> check = input.readUInt32();
                     default -> {
@@ -57,7 +60,7 @@ public final class CommandEnvelopes {
         // An ID is easy to guess. With the check, no client can displace the commands of another.
         return session == 0 || sequence <= 0
                 ? withoutSession(command)
-                : new CommandEnvelope(false, session ^ (check << Integer.SIZE), sequence, after);
+                : new CommandEnvelope(false, session ^ (check << Integer.SIZE), sequence, after, user);
     }
 
     /** Nothing tells their senders apart, and they owe each other no order. So small ones pass large ones. */

@@ -37,6 +37,18 @@ class CommandEnvelopesTest {
                 .isNotEqualTo(of(old().setSessionCheck(2)).session());
     }
 
+    /** A server appends the name of the user to whatever the client has sent. */
+    @Test
+    void theLastUserOfACommandCounts() {
+        byte[] marked = old().setUser("claimed")
+                .build()
+                .toByteString()
+                .concat(Command.newBuilder().setUser("proven").build().toByteString())
+                .toByteArray();
+
+        assertThat(CommandEnvelopes.of(marked).user()).isEqualTo("proven");
+    }
+
     private static Command.Builder old() {
         return Command.newBuilder().setVersion(1).setSession(42).setSequence(7);
     }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
@@ -13,7 +14,6 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,11 @@ class ReportedSuccessTest {
 
     /** Who wins the election after each transfer; then nobody. */
     private final Queue<NodeId> winners = new ConcurrentLinkedQueue<>();
+
+    private volatile Configuration members = Configuration.of(List.of(N1, N2, REJOINED));
+
+    /** What each change of members or of the leader does, and its response. */
+    private volatile Supplier<ClientResponse> onChange = ClientResponse.Done::new;
 
     private volatile Optional<NodeId> leader = Optional.of(N1);
 
@@ -54,11 +60,10 @@ class ReportedSuccessTest {
     private CompletableFuture<ClientResponse> respond(NodeId id, ClientRequest request) {
         if (!(request instanceof ClientRequest.Status)) {
             leader = Optional.ofNullable(winners.poll());
-            return CompletableFuture.completedFuture(new ClientResponse.Done());
+            return CompletableFuture.completedFuture(onChange.get());
         }
         Role role = leader.equals(Optional.of(id)) ? Role.LEADER : Role.FOLLOWER;
         Optional<LeaderHint> hint = leader.map(known -> new LeaderHint(known, known.value()));
-        Configuration members = Configuration.of(List.of(N1, N2, REJOINED));
         return CompletableFuture.completedFuture(new ClientResponse.Status(
                 new NodeStatus("c", id, role, 1, hint, members, 0, 0, 0, 1, 0, List.of(), Optional.empty())));
     }
@@ -87,13 +92,44 @@ class ReportedSuccessTest {
                 .hasMessageContaining("knows no new leader");
     }
 
+    private CompletableFuture<Void> removeByName() {
+        winners.addAll(List.of(N1, N1, N1));
+        return changes.change(new MembershipChange.Remove(N3), TestTimeouts.DEFAULT);
+    }
+
     @Test
-    void aRemovalByTheNameOfARejoinedMemberWarnsWithItsId() {
-        try (CapturedWarnings warnings = new CapturedWarnings()) {
-            changes.change(new MembershipChange.Remove(N3), TestTimeouts.DEFAULT)
-                    .join();
-            assertThat(warnings.messages()).anyMatch(line -> line.endsWith("use its ID, " + REJOINED.value()));
-        }
+    void aRemovalByTheNameOfARejoinedMemberFailsWithItsId() {
+        onChange = () -> {
+            throw new AssertionError("the leader got a request");
+        };
+        assertThatThrownBy(removeByName()::join)
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageEndingWith("use its ID, " + REJOINED.value());
         assertThat(new GroupMemberCommands().remove(REJOINED)).contains(REJOINED.value());
+    }
+
+    @Test
+    void aRemovalOfThePredecessorSucceedsAfterARetry() {
+        members = Configuration.of(List.of(N1, N2, N3, REJOINED));
+        onChange = () -> {
+            members = Configuration.of(List.of(N1, N2, REJOINED));
+            onChange = ClientResponse.Done::new;
+            return new ClientResponse.Refused(true, "another change is in progress");
+        };
+        removeByName().join();
+
+        assertThatThrownBy(removeByName()::join).hasMessageEndingWith(REJOINED.value());
+    }
+
+    @Test
+    void aRemovalWithAnUnknownOutcomeCanBeRepeated() {
+        members = Configuration.of(List.of(N1, N2, N3, REJOINED));
+        onChange = () -> new ClientResponse.Unknown("the leader has changed");
+        assertThatThrownBy(changes.change(new MembershipChange.Remove(N3), Duration.ofMillis(500))::join)
+                .hasCauseInstanceOf(OutcomeUnknownException.class);
+        members = Configuration.of(List.of(N1, N2, REJOINED));
+        onChange = ClientResponse.Done::new;
+
+        assertThat(removeByName()).succeedsWithin(TestTimeouts.DEFAULT);
     }
 }

@@ -1,21 +1,23 @@
 package io.balsa.raft.client.engine;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,6 @@ import java.util.function.Function;
 // Futures are compared by identity.
 @SuppressWarnings("CollectionUndefinedEquality")
 public final class MemberChanges {
-    private static final Log LOG = Log.of(MemberChanges.class);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     /** A former leader that hangs must not use up the timeout of a transfer. */
@@ -43,6 +44,9 @@ public final class MemberChanges {
 
     /** The finished change that has removed this node, which then finds no leader to confirm a repetition. */
     private volatile Optional<MembershipChange> ownRemoval = Optional.empty();
+
+    /** The members whose removal has an unknown outcome, so that the next call for one of them is a retry. */
+    private final Set<NodeId> removalsInDoubt = ConcurrentHashMap.newKeySet();
 
     private volatile boolean hasEnded;
 
@@ -73,6 +77,50 @@ public final class MemberChanges {
         if (ownRemoval.equals(Optional.of(change))) {
             return CompletableFuture.completedFuture(null);
         }
+        return change instanceof MembershipChange.Remove remove ? remove(remove, timeout) : send(change, timeout);
+    }
+
+    /**
+     * A leader confirms the removal of a former member, since it can't tell a new request from a resend. Only this
+     * class knows that the caller has just begun, and so means the successor.
+     */
+    private CompletableFuture<Void> remove(MembershipChange.Remove remove, Duration timeout) {
+        NodeId id = remove.id();
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = client.status(ownAddress, STATUS_TIMEOUT)
+                // The change itself reports why this member does not respond.
+                .handle((own, failure) -> failure == null && !removalsInDoubt.contains(id)
+                        ? successorOf(id, own.configuration())
+                        : Optional.<NodeId>empty())
+                .thenCompose(successor -> successor.isEmpty()
+                        ? send(remove, timeout)
+                        : CompletableFuture.failedFuture(new NotAppliedException(
+                                "the change of members was refused: no member has the ID " + id.value()
+                                        + ", but a node has rejoined under that name; to remove it, use its ID, "
+                                        + successor.get().value())))
+                .whenComplete((done, wrapped) -> {
+                    if (wrapped == null) {
+                        removalsInDoubt.remove(id);
+                        result.complete(null);
+                        return;
+                    }
+                    Throwable failure = Futures.unwrap(wrapped);
+                    if (failure instanceof OutcomeUnknownException) {
+                        removalsInDoubt.add(id);
+                    }
+                    result.completeExceptionally(failure);
+                });
+        return result;
+    }
+
+    /** The member that has rejoined under this name, if none has the name as its ID. */
+    private static Optional<NodeId> successorOf(NodeId name, Configuration members) {
+        return members.members().stream()
+                .filter(id -> !members.isMember(name) && id.name().equals(name.value()))
+                .findFirst();
+    }
+
+    private CompletableFuture<Void> send(MembershipChange change, Duration timeout) {
         return start(
                 "the change of members",
                 rest -> client.changeMembership(change, rest),
@@ -130,15 +178,6 @@ public final class MemberChanges {
                 || (change instanceof MembershipChange.Replace replace
                         && replace.voter().equals(own.id()))) {
             ownRemoval = Optional.of(change);
-        } else if (change instanceof MembershipChange.Remove remove) {
-            // The caller may have meant the successor, or may be repeating the removal of its predecessor.
-            own.configuration().members().stream()
-                    .filter(id ->
-                            id.isOnNewDisk() && id.name().equals(remove.id().value()))
-                    .forEach(id -> LOG.warn(
-                            "the former {} is removed, but the node that has rejoined under its name is still a member; to remove that one, use its ID, {}",
-                            id,
-                            id.value()));
         }
     }
 

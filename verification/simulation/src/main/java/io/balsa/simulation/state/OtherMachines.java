@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * a log to copies whose classes were {@linkplain Reloading reloaded}, each with one such difference.
  *
  * <p>The application's supplier belongs to the original classes, so those copies come from the constructor without parameters. If there is none,
- * or it gives another state than the supplier, this check is skipped, with a warning.
+ * or it gives another state than the supplier, this check is skipped, and reports why.
  */
 final class OtherMachines {
     /** Two enum constants keep their order in one of two reloads, so these all miss it once in a thousand times. */

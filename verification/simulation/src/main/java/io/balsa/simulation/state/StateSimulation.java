@@ -35,9 +35,11 @@ import java.util.random.RandomGenerator;
  * }</pre>
  *
  * <p>All copies must give the same results and write the same bytes, also after a snapshot. All answers must be those of a single copy that takes one
- * request after the other. So it finds random numbers in {@code apply}, and what {@code writeState} leaves out. If the state has a constructor
- * without parameters, copies also run with reloaded classes: with another clock, other hash codes for enums, and another order of {@code Set.of}
- * and {@code Map.of}. It can't vary {@code Date}, {@code Calendar}, the locale, the time zone, or what libraries call; see docs/testing.md.
+ * request after the other. So it finds random numbers in {@code apply}, and what {@code writeState} leaves out.
+ *
+ * <p>Copies also run with reloaded classes: with another clock, other hash codes for enums, and another order of
+ * {@code Set.of} and {@code Map.of}. For that, the state needs a constructor without parameters. It can't vary
+ * {@code Date}, {@code Calendar}, the locale, the time zone, or what libraries call; see docs/testing.md.
  *
  * <p>Describe it on one thread. {@link #run} uses all processors, and gives each copy to one thread.
  *
@@ -58,6 +60,7 @@ public final class StateSimulation<S> {
     private final List<Command> commands = new ArrayList<>();
     private final List<Read<S>> reads = new ArrayList<>();
     private final Map<String, Predicate<? super S>> rules = new LinkedHashMap<>();
+    private boolean reloadsClasses = true;
 
     private StateSimulation(Supplier<Copy<S>> newCopy) {
         this.newCopy = newCopy;
@@ -120,6 +123,16 @@ public final class StateSimulation<S> {
     }
 
     /**
+     * Skips the copies with reloaded classes, for a state that can't have them, such as one of an anonymous class. The
+     * simulation then misses reads of the clock, enums as hash keys, and the order of {@code Set.of} and
+     * {@code Map.of}.
+     */
+    public StateSimulation<S> withoutClassReloading() {
+        reloadsClasses = false;
+        return this;
+    }
+
+    /**
      * Runs this many seeds, or the one that the system property {@code balsa.seed} names.
      *
      * @throws SimulationFailure at the first seed that breaks a rule
@@ -132,16 +145,21 @@ public final class StateSimulation<S> {
      * Runs these seeds. A single one runs on the calling thread, for a debugger.
      *
      * @throws SimulationFailure at the first seed that breaks a rule
-     * @throws IllegalStateException if there is no command, or the thread is interrupted
+     * @throws IllegalStateException if there is no command, the thread is interrupted, or the state's classes can't be
+     *     reloaded; see {@link #withoutClassReloading}
      */
     public void run(Seeds seeds) {
         if (commands.isEmpty()) {
             throw new IllegalStateException("a simulation needs a command");
         }
-        // A test may have no logging backend, and then a logged warning would be lost.
-        OtherMachines machines = new OtherMachines(newCopy, warning -> System.err.println("WARNING: " + warning));
+        List<String> skipped = new ArrayList<>();
+        Optional<OtherMachines> machines =
+                reloadsClasses ? Optional.of(new OtherMachines(newCopy, skipped::add)) : Optional.empty();
         for (long seed = seeds.first(); seed < seeds.first() + seeds.count(); seed++) {
             checkCopies(seed, machines);
+        }
+        if (!skipped.isEmpty()) {
+            throw new IllegalStateException(skipped.get(0) + " To skip this check, call withoutClassReloading().");
         }
         QuietServers.during(() -> {
             if (seeds.count() == 1) {
@@ -155,7 +173,7 @@ public final class StateSimulation<S> {
     }
 
     /** Needs no cluster, so it finds most faults in no time. */
-    private void checkCopies(long seed, OtherMachines machines) {
+    private void checkCopies(long seed, Optional<OtherMachines> machines) {
         SplittableRandom random = new SplittableRandom(seed);
         List<LogEntry> log = new ArrayList<>();
         long timeMillis = 0;
@@ -163,7 +181,7 @@ public final class StateSimulation<S> {
             timeMillis += random.nextInt(LONGEST_PAUSE_MILLIS);
             log.add(new LogEntry(index, 1, EntryType.COMMAND, timeMillis, draw(random.nextInt(commands()), random)));
         }
-        explain(log).or(() -> machines.check(log)).ifPresent(fault -> {
+        explain(log).or(() -> machines.flatMap(others -> others.check(log))).ifPresent(fault -> {
             throw new SimulationFailure(seed, fault.text());
         });
     }

@@ -2,6 +2,7 @@ package io.balsa.simulation.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
@@ -11,11 +12,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.ReplicatedStateMachine;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -167,9 +166,11 @@ class OtherMachinesTest {
     }
 
     @Test
-    @Tag("slow")
     void aConstructorThatTheSupplierDoesNotUseIsNotBlamed() {
-        simulation(() -> new WithInjectedClock(() -> 7)).run(1);
+        assertThatThrownBy(
+                        () -> simulation(() -> new WithInjectedClock(() -> 7)).run(1))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("builds another state than the supplier");
         assertThatThrownBy(() -> simulation(WithInjectedClock::new).run(1)).isInstanceOf(SimulationFailure.class);
     }
 
@@ -252,16 +253,16 @@ class OtherMachinesTest {
     }
 
     @Test
+    void aSkippedCheckFailsTheSimulation() {
+        assertThatThrownBy(() -> simulation(this::anonymous).run(1))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll("can't check", "static nested class", "withoutClassReloading()");
+    }
+
+    @Test
     @Tag("slow")
-    void aSimulationThatSkipsTheCheckSaysSoAndPasses() {
-        PrintStream original = System.err;
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(output, true, UTF_8));
-        try {
-            simulation(this::anonymous).run(1);
-        } finally {
-            System.setErr(original);
-        }
-        assertThat(output.toString(UTF_8)).containsOnlyOnce("WARNING: StateSimulation can't check");
+    void aSimulationMayOptOutOfTheCheck() {
+        assertThatCode(() -> simulation(this::anonymous).withoutClassReloading().run(1))
+                .doesNotThrowAnyException();
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -363,8 +364,8 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
             try {
                 callbacks.execute(batch);
             } catch (RejectedExecutionException hasEnded) {
-                // Futures must complete after the node was closed too.
-                batch.run();
+                // Futures must complete after the node was closed too, and a continuation may wait for this thread.
+                ApplicationThreads.shared().execute(batch);
             }
         };
         // Each batches the tasks of its own loop, and passes all others on.

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static io.balsa.raft.Words.command;
 import static io.balsa.raft.port.ReadConsistency.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.node.NodeFigures;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads that are in flight together still behave as separate reads. */
 class BatchedReadsTest extends GroupFixture {
@@ -294,5 +298,26 @@ class BatchedReadsTest extends GroupFixture {
             assertThat(failureOfRead(read)).isInstanceOf(NotAppliedException.class);
         }
         assertThat(runs).hasValue(0);
+    }
+
+    private static Throwable failureOfNestedRead(RaftGroup<Words> group) {
+        return catchThrowable(group.read(LOCAL, state -> 0)::join);
+    }
+
+    @ParameterizedTest(name = "on an executor of the application: {0}")
+    @ValueSource(booleans = {false, true})
+    void afterCloseAContinuationMayWaitForAnotherRead(boolean hasExecutor) throws Exception {
+        ExecutorService executor = Executors.newCachedThreadPool();
+        open.add(executor::shutdown);
+        RaftGroup<Words> group = start(hasExecutor ? alone().executor(executor) : alone());
+        group.awaitReady(TIMEOUT);
+        group.close();
+        executor.shutdown();
+
+        for (int i = 0; i < 200; i++) {
+            var nested = group.read(LOCAL, state -> 0)
+                    .handleAsync((none, failure) -> failureOfNestedRead(group), Runnable::run);
+            assertThat(get(nested)).hasCauseInstanceOf(NotAppliedException.class);
+        }
     }
 }

@@ -317,7 +317,8 @@ public final class Dispatcher {
         try {
             settings.completions().execute(completion);
         } catch (RejectedExecutionException rejected) {
-            completion.run();
+            // A continuation may wait for another call, which needs the loop.
+            ApplicationThreads.shared().execute(completion);
         }
     }
 

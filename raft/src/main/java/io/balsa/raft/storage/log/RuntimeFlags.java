@@ -1,11 +1,13 @@
 package io.balsa.raft.storage.log;
 
 import io.balsa.raft.adapter.MissingRuntimeFlagsException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The packages of the JDK that Chronicle Queue needs access to, because it maps files. No other part of Balsa needs any.
+ * The packages of the JDK that Chronicle Queue needs access to, because it maps files, and {@code sun.misc.Unsafe}. No
+ * other part of Balsa needs any.
  *
  * <p>Without this check, each missing flag would cause an error of its own, deep inside the library, one after the other.
  */
@@ -16,6 +18,9 @@ public final class RuntimeFlags {
             // Chronicle calls the JDK's method for mapping a file by reflection, since a ByteBuffer ends at 2 GB.
             new JdkPackage("java.base", "java.lang.reflect", true),
             new JdkPackage("java.base", "sun.nio.ch", true));
+
+    /** Only JDK 23 and later know it. */
+    static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
     private RuntimeFlags() {}
 
@@ -47,7 +52,24 @@ public final class RuntimeFlags {
                 missing.add(needed.flag());
             }
         }
+        if (isUnsafeDenied()) {
+            missing.add(ALLOW_UNSAFE);
+        }
         return List.copyOf(missing);
+    }
+
+    /** Tries a harmless method, since no property shows the default of a JDK. */
+    private static boolean isUnsafeDenied() {
+        try {
+            Class<?> unsafe = Class.forName("sun.misc.Unsafe");
+            Field instance = unsafe.getDeclaredField("theUnsafe");
+            instance.setAccessible(true);
+            unsafe.getMethod("arrayBaseOffset", Class.class).invoke(instance.get(null), byte[].class);
+            return false;
+        } catch (ReflectiveOperationException failure) {
+            // No flag helps with any other failure.
+            return failure.getCause() instanceof UnsupportedOperationException;
+        }
     }
 
     /**

@@ -7,10 +7,13 @@ import io.balsa.raft.storage.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 
 class RuntimeFlagsTest {
     @Test
@@ -43,6 +46,15 @@ class RuntimeFlagsTest {
         assertThat(ended.output()).contains(MissingRuntimeFlagsException.class.getName());
         assertThat(ended.output().lines().map(line -> line.replace(" \\", "").strip()))
                 .containsAll(RuntimeFlags.needed());
+    }
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_23, disabledReason = "earlier JDKs can't deny sun.misc.Unsafe")
+    void aJvmThatDeniesUnsafeGetsTheFlagThatAllowsIt() throws Exception {
+        List<String> flags = new ArrayList<>(RuntimeFlags.needed());
+        flags.add("--sun-misc-unsafe-memory-access=deny");
+        ChildJvm.Ended ended = ChildJvm.run(flags, Main.class, "");
+        assertThat(ended.output()).contains(MissingRuntimeFlagsException.class.getName(), RuntimeFlags.ALLOW_UNSAFE);
     }
 
     /** Checks the flags of its own JVM. */

@@ -357,7 +357,7 @@ class GroupCommandsTest {
             assertThat(result.err()).as(line).contains("select one with --group");
             assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE.code());
         }
-        balsa("backup save --group coffees", backup).succeeded();
+        balsa("backup save --plaintext --group coffees", backup).succeeded();
         add(coffees, "later");
         closeAll();
 

@@ -13,7 +13,6 @@ import java.util.Queue;
  */
 public final class BackupSources {
     private final boolean isPlaintextUnasked;
-    private final boolean sparesLeader;
     private final Queue<HostAndPort> unseen;
     private final Queue<HostAndPort> silent = new ArrayDeque<>();
     private final Queue<HostAndPort> leaders = new ArrayDeque<>();
@@ -24,10 +23,9 @@ public final class BackupSources {
     private boolean hasSeenPlaintext;
 
     /** @param isPlaintextUnasked whether the backup has no key, although nobody has asked for plaintext */
-    public BackupSources(List<HostAndPort> addresses, boolean isPlaintextUnasked, boolean sparesLeader) {
+    public BackupSources(List<HostAndPort> addresses, boolean isPlaintextUnasked) {
         this.unseen = new ArrayDeque<>(addresses);
         this.isPlaintextUnasked = isPlaintextUnasked;
-        this.sparesLeader = sparesLeader;
     }
 
     public boolean hasNext() {
@@ -43,9 +41,10 @@ public final class BackupSources {
     /**
      * Whether the node of {@link #next} should send the backup now. Otherwise it comes again.
      *
+     * @param sparesLeader whether a snapshot may pause the state of this node
      * @throws PlaintextBackupException if its data would leave it as plaintext unasked
      */
-    public boolean accepts(ClientResponse.Status node) {
+    public boolean accepts(ClientResponse.Status node, boolean sparesLeader) {
         if (isPlaintextUnasked && node.encrypts().orElse(false)) {
             throw new PlaintextBackupException(node.status().id());
         }

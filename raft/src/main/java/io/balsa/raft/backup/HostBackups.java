@@ -66,14 +66,14 @@ public final class HostBackups implements AutoCloseable {
         }
         String reason = "none of its voters runs";
         boolean lacksLeader = false;
-        BackupSources sources = new BackupSources(addresses, keys.current().isEmpty(), true);
+        BackupSources sources = new BackupSources(addresses, keys.current().isEmpty());
         while (sources.hasNext()) {
             NettyRaftService node = connector.apply(sources.next(), group);
             open.add(node);
             try (node) {
                 if (isClosed) {
                     throw new IOException("this host is closed");
-                } else if (sources.accepts(BackupTransfer.status(node))) {
+                } else if (sources.accepts(BackupTransfer.status(node), true)) {
                     return BackupTransfer.save(node, group, file, keys);
                 }
             } catch (BackupTransfer.NotSentException e) {

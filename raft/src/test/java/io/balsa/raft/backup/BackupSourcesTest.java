@@ -36,15 +36,14 @@ class BackupSourcesTest {
         List<HostAndPort> addresses = Stream.of(nodes.split(" "))
                 .map(name -> new HostAndPort(name, 1))
                 .toList();
-        assertThat(choice(new BackupSources(addresses, isPlaintextUnasked, true)))
-                .isEqualTo(expected);
+        assertThat(choice(new BackupSources(addresses, isPlaintextUnasked))).isEqualTo(expected);
     }
 
     private static String choice(BackupSources sources) {
         try {
             while (sources.hasNext()) {
                 String name = sources.next().host();
-                if (sources.accepts(statusOf(name))) {
+                if (sources.accepts(statusOf(name), true)) {
                     return name + (sources.mayExposeData() ? ", with a note" : "");
                 }
             }

@@ -91,16 +91,18 @@ final class BackupDownload {
             NodeAddresses named = cluster.resolve();
             List<HostAndPort> addresses = new ArrayList<>(named.nodes());
             addresses.addAll(named.alternatives());
-            BackupSources sources = new BackupSources(addresses, isPlaintextUnasked, cluster.isOfApplication());
+            BackupSources sources = new BackupSources(addresses, isPlaintextUnasked);
             while (sources.hasNext()) {
                 HostAndPort address = sources.next();
                 try (NettyRaftService node = connector.apply(address)) {
                     ClientResponse.Status status = BackupTransfer.status(bounded(node));
                     hasConnected = true;
-                    if (!sources.accepts(status)) {
+                    if (!sources.accepts(status, cluster.isOfApplication())) {
                         continue;
                     }
-                    if (hasTimedOut && status.status().role() == Role.LEADER) {
+                    if (hasTimedOut
+                            && cluster.isOfApplication()
+                            && status.status().role() == Role.LEADER) {
                         throw new NotSentException("the leader was not asked, since so slow a snapshot could stop"
                                 + " all writes; raise --timeout, or pass only its address");
                     }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Run an atomic transaction: check conditions, then apply all actions or none.",
             "Options come first. The keywords are those of the Java API, and each name or value is one " + "argument:",
-            "  balsa txn when key stock/tea hasVersion 7 lock orders isHeldBy LEASE \\",
+            "  balsa txn when key stock/tea hasRevision 17 lock orders isHeldBy LEASE \\",
             "            then put stock/tea 41 delete cart/7 add counter sold 1 \\",
             "            otherwise get stock/tea",
             "Conditions:",

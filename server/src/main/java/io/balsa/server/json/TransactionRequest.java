@@ -23,9 +23,9 @@ import java.util.function.Supplier;
  * A transaction as it came from outside, by the names of the Java API. These three are the same:
  *
  * <pre>{@code
- * when(key("stock/tea").hasVersion(7)).then(put("stock/tea", "41"), add(counter("sold"), 1))
- * when key stock/tea hasVersion 7 then put stock/tea 41 add counter sold 1
- * {"when": [{"key": "stock/tea", "hasVersion": 7}],
+ * when(key("stock/tea").hasRevision(17)).then(put("stock/tea", "41"), add(counter("sold"), 1))
+ * when key stock/tea hasRevision 17 then put stock/tea 41 add counter sold 1
+ * {"when": [{"key": "stock/tea", "hasRevision": 17}],
  *  "then": [{"put": "stock/tea", "value": "41"}, {"add": 1, "counter": "sold"}]}
  * }</pre>
  *

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * import static io.balsa.statemachine.transaction.Transactions.*;
  *
  * session.transaction()
- *         .when(key("stock/tea").hasVersion(7), lock("orders").isHeldBy(lease))
+ *         .when(key("stock/tea").hasRevision(17), lock("orders").isHeldBy(lease))
  *         .then(put("stock/tea", "41"), delete("cart/7"), add(counter("sold"), 1))
  *         .otherwise(get("stock/tea"))
  *         .commit();

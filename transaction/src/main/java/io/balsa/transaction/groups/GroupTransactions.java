@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
  * <pre>{@code
  * try (GroupTransactions groups = GroupTransactions.over(Map.of("eu", session, "us", other))) {
  *     groups.transaction()
- *             .when("eu", key("account/7").hasVersion(3))
+ *             .when("eu", key("account/7").hasRevision(17))
  *             .then("eu", put("account/7", "60"))
  *             .then("us", put("account/8", "40"))
  *             .commit();

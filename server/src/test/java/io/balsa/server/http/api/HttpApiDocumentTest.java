@@ -63,6 +63,7 @@ class HttpApiDocumentTest {
             node.awaitReady(JarProcess.PATIENCE);
             plain.show(node);
             encrypted.show(node);
+            Object greetingRevision = null;
             String lease = "";
             String documentedLease = "no lease yet";
             for (Example example : examples) {
@@ -74,6 +75,7 @@ class HttpApiDocumentTest {
                                 "https://localhost:7301",
                                 "https://localhost:"
                                         + encrypted.addresses().get(0).port())
+                        .replace("\"hasRevision\":17", "\"hasRevision\":" + greetingRevision)
                         .replace(documentedLease, lease);
                 assertThat(command).as("an address of the test").doesNotContain(":7301");
                 List<String> answer = run(command, Math.max(1, example.answer().size()));
@@ -85,6 +87,9 @@ class HttpApiDocumentTest {
                 for (int i = 0; i < answer.size(); i++) {
                     String documented = example.answer().get(i);
                     assertThat(shape(answer.get(i))).as(command).isEqualTo(shape(documented));
+                    if (documented.equals("{\"key\":\"greeting\",\"revision\":17}")) {
+                        greetingRevision = Cli.parseJson(answer.get(i)).get("revision");
+                    }
                     if (documented.startsWith("{") && documented.contains("\"lease\"")) {
                         documentedLease = Cli.parseJson(documented).get("lease").toString();
                         lease = Cli.parseJson(answer.get(i)).get("lease").toString();

@@ -162,7 +162,9 @@ final class RegistryWatch {
         if (change.index() <= listedIndex) {
             return true;
         }
-        if (change.before() != services.getOrDefault(change.service(), 0L)) {
+        // All databases of a server share its channels. Only the index of the previous change shows that a message is
+        // from this one, and the first instance of a service has none.
+        if (change.before() == 0 || change.before() != services.getOrDefault(change.service(), 0L)) {
             return false;
         }
         if (change.after() == 0) {

@@ -128,6 +128,22 @@ class RedisDiscoveryTest {
                 .toList();
     }
 
+    @Test
+    void listsNoInstanceOfAnotherDatabase() {
+        RedisURI otherDatabase = RedisURI.builder(server.uri()).withDatabase(1).build();
+        ServiceDiscovery staging = RedisDiscovery.connect(otherDatabase, NO_OUTAGES, DiscoveryOptions.defaults());
+        opened.add(staging);
+        ServiceDiscovery production = open(NO_OUTAGES);
+        List<ServiceUpdate> ofOne = watch(production, ServiceSelection.service("orders"));
+        List<ServiceUpdate> ofAll = watch(production, ServiceSelection.all());
+        staging.register(instance("orders", "staging"));
+        ServiceInstance own = instance("orders", "production");
+        production.register(own);
+        await().until(() -> instances(ofOne).contains(own) && instances(ofAll).contains(own));
+        assertThat(instances(ofOne)).containsOnly(own);
+        assertThat(instances(ofAll)).containsOnly(own);
+    }
+
     private static void awaitList(ServiceDiscovery client, ServiceInstance... expected) {
         await().atMost(PATIENCE)
                 .untilAsserted(

@@ -6,13 +6,11 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Proposer;
 import io.balsa.statemachine.client.engine.SessionOpener;
 import io.balsa.statemachine.client.engine.SessionSuccession;
-import io.balsa.statemachine.client.features.Deregistrations;
 import io.balsa.statemachine.client.features.DetachedLeases;
 import io.balsa.statemachine.client.features.LastingRegistrations;
 import io.balsa.statemachine.client.features.OptimisticTransactions;
@@ -85,11 +83,7 @@ public final class ClientSession implements Session {
         this.engine = new Engine(client, options, runtime, explanation, opened, opensOnDemand);
         this.sessions = engine.sessions();
         this.detachedLeases = new DetachedLeases(engine, client, options.clientName());
-        LastingRegistrations registrations = new LastingRegistrations(
-                engine.loop(),
-                name -> SessionServices.list(engine, name, ReadConsistency.LINEARIZABLE),
-                new Deregistrations(engine)::isRemoved,
-                engine.listeners()::serviceTaken);
+        LastingRegistrations registrations = new LastingRegistrations(engine);
         this.services = new SessionServices(engine, registrations);
         this.keyValues = new SessionKeyValues(engine);
         this.counters = new SessionCounters(engine, CounterKind.COUNTER_KIND_ATOMIC_LONG);

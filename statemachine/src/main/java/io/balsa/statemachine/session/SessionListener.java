@@ -7,9 +7,9 @@ public interface SessionListener {
     void onStateChanged(SessionState state);
 
     /**
-     * Called after a loss of the session if another client has registered an instance with the same name and id meanwhile.
-     * The other registration stays. This session registers its instance again when the other one is deregistered or its
-     * session ends.
+     * Called within seconds when another client has registered an instance with the same name and id. The other
+     * registration stays. This session registers its instance again when the other one is deregistered or its session
+     * ends.
      *
      * @param instance the instance as this session registered it last
      * @param otherSession the session that has registered the instance now

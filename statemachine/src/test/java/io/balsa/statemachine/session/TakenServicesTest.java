@@ -18,8 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two processes register the same service instance, one of them while the other has lost its session. In virtual time. */
+/** Two processes register the same service instance. In virtual time. */
 class TakenServicesTest {
     private static final ServiceInstance OURS = ServiceInstance.of("web", "a", "ours", 80);
     private static final ServiceInstance THEIRS = ServiceInstance.of("web", "a", "theirs", 80);
@@ -59,8 +61,7 @@ class TakenServicesTest {
                 .toList();
     }
 
-    /** The first process registers the instance, and the second one does so while the first has lost its session. */
-    private long registerInTurn() {
+    private void listen() {
         ours.addListener(new SessionListener() {
             @Override
             public void onStateChanged(SessionState state) {}
@@ -70,6 +71,74 @@ class TakenServicesTest {
                 told.add(instance.address() + " by " + otherSession);
             }
         });
+    }
+
+    /** How the process that registered the instance second goes away. */
+    enum Exit {
+        CLOSES_ITS_SESSION,
+        DEREGISTERS,
+        IS_KILLED
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CLOSES_ITS_SESSION,0",
+        "CLOSES_ITS_SESSION,60000",
+        "DEREGISTERS,0",
+        "DEREGISTERS,60000",
+        "IS_KILLED,0",
+        "IS_KILLED,60000"
+    })
+    void aLiveRegistrationReturnsOnceItsTwinIsGone(Exit exit, long twinMillis) {
+        get(ours.services().registerAsync(OURS));
+        time.advance(10_000);
+        long index = get(theirs.services().registerAsync(THEIRS));
+        time.advance(twinMillis);
+        if (exit == Exit.IS_KILLED) {
+            theirs.detach();
+            time.advance(theirs.options().ttl().toMillis());
+        } else {
+            get(
+                    exit == Exit.DEREGISTERS
+                            ? theirs.services()
+                                    .deregisterAsync("web", "a", index)
+                                    .thenRun(() -> {})
+                            : theirs.closeAsync());
+        }
+        time.advance(6_000);
+        assertThat(addresses()).containsExactly("ours");
+    }
+
+    @Test
+    void twoLiveRegistrationsDoNotTakeTurns() {
+        listen();
+        get(ours.services().registerAsync(OURS));
+        get(theirs.services().registerAsync(THEIRS));
+        time.advance(10_000);
+        long before = registrations();
+        time.advance(10 * OUTAGE_MILLIS);
+        assertThat(registrations()).isEqualTo(before);
+        assertThat(addresses()).containsExactly("theirs");
+        assertThat(told).containsExactly("ours by " + theirs.id());
+    }
+
+    @Test
+    void aRegistrationThatHasReturnedCanBeRemovedByItsOwnerOrAnOperator() {
+        long index = get(ours.services().registerAsync(OURS));
+        get(ours.services().registerAsync(ServiceInstance.of("web", "b", "ours", 81)));
+        get(theirs.services().registerAsync(THEIRS));
+        get(theirs.services().registerAsync(ServiceInstance.of("web", "b", "theirs", 81)));
+        get(theirs.closeAsync());
+        time.advance(6_000);
+        assertThat(get(ours.services().deregisterAsync("web", "a", index))).isTrue();
+        assertThat(get(observer.services().deregisterAsync("web", "b"))).isTrue();
+        time.advance(OUTAGE_MILLIS);
+        assertThat(addresses()).isEmpty();
+    }
+
+    /** The first process registers the instance, and the second one does so while the first has lost its session. */
+    private long registerInTurn() {
+        listen();
         long index = get(ours.services().registerAsync(OURS));
         areWeCutOff = true;
         time.advance(OUTAGE_MILLIS);

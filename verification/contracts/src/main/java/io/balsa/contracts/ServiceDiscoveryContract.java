@@ -257,6 +257,14 @@ public abstract class ServiceDiscoveryContract extends ContractSuite<ServiceDisc
     }
 
     @Test
+    void registersAnInstanceAgainOnceItsTwinIsGone() {
+        one.register(instance);
+        two.register(instance.withVersion("2"));
+        two.close();
+        awaitList(open(), name, instance);
+    }
+
+    @Test
     void removesItsInstancesWhenItIsClosed() {
         Updates updates = registerAndWatch();
         one.close();

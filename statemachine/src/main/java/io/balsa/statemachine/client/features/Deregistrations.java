@@ -38,6 +38,22 @@ public final class Deregistrations {
                 .exceptionally(unknown -> false);
     }
 
+    /**
+     * Whether another client removed the instance after an index at which it was still registered.
+     *
+     * @param inDoubt the result if the cluster no longer has the events since then
+     */
+    CompletableFuture<Boolean> isRemovedSince(
+            ServiceInstance instance, long registrationIndex, long presentIndex, boolean inDoubt) {
+        return changes(instance, presentIndex)
+                .thenApply(since -> since.getIsOutdated() ? inDoubt : hasEnded(since, registrationIndex));
+    }
+
+    /** The present registration of the instance, if any, and the index of that state. */
+    CompletableFuture<ServiceList> lookUp(ServiceInstance instance) {
+        return changes(instance, 0);
+    }
+
     private CompletableFuture<ServiceList> changes(ServiceInstance instance, long sinceIndex) {
         ListServices query = ListServices.newBuilder()
                 .setName(instance.name())

@@ -3,7 +3,9 @@ package io.balsa.statemachine.client.features;
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.ClusterSession;
+import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Retry;
 import io.balsa.statemachine.client.wire.Failures;
@@ -11,23 +13,22 @@ import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.RegisterService;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
-import io.balsa.statemachine.session.ServiceList;
 import io.balsa.statemachine.session.SessionExpiredException;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.ObjLongConsumer;
 
 /**
  * The service instances that an application has registered. After a lost session they are registered again in the next one.
- * An instance that another client has registered meanwhile stays with that client until its session ends. An instance that another client has
- * deregistered stays removed until the application registers it anew. Owned by the loop.
+ * An instance that another client has registered stays with that client, and is registered again once that client gives
+ * it up or its session ends. An instance that another client has deregistered stays removed until the application
+ * registers it anew. Owned by the loop.
  */
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -59,6 +60,9 @@ public final class LastingRegistrations {
         /** The index that the application got. The index at the cluster changes with each session. */
         private long toldIndex;
 
+        /** The index of the latest state in which a lookup found it in this client's session. */
+        private long presentIndex;
+
         Entry(Key key) {
             this.key = key;
         }
@@ -68,31 +72,31 @@ public final class LastingRegistrations {
     static final long NOT_REGISTERED = 1;
 
     private static final Backoff RETRIES = Backoff.ofMillis(500, 30_000);
-    /** While another client has the instance. The command also serves as a keep-alive. */
+    /** While another client has the instance. */
     private static final Backoff RETRIES_WHILE_TAKEN = Backoff.ofMillis(500, 5_000);
 
+    /** The cluster does not tell a session that it has lost an instance, so each is looked up once in this time. */
+    private static final long LOOKUP_ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Bounds the load of a client with many instances, whose rounds take longer. */
+    private static final long MIN_LOOKUP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Engine engine;
     private final Loop loop;
-    private final Function<String, CompletableFuture<ServiceList>> list;
-    private final BiFunction<ServiceInstance, Long, CompletableFuture<Boolean>> isRemoved;
-    private final ObjLongConsumer<ServiceInstance> onTaken;
+    private final Deregistrations deregistrations;
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
 
-    /**
-     * Begins without registrations.
-     *
-     * @param list lists the instances of a service
-     * @param isRemoved see {@link Deregistrations#isRemoved}
-     * @param onTaken called once for an instance that another session keeps; must not block
-     */
-    public LastingRegistrations(
-            Loop loop,
-            Function<String, CompletableFuture<ServiceList>> list,
-            BiFunction<ServiceInstance, Long, CompletableFuture<Boolean>> isRemoved,
-            ObjLongConsumer<ServiceInstance> onTaken) {
-        this.loop = loop;
-        this.list = list;
-        this.isRemoved = isRemoved;
-        this.onTaken = onTaken;
+    /** The instances that the present round has not looked up yet. */
+    private final ArrayDeque<Entry> round = new ArrayDeque<>();
+
+    private CompletableFuture<?> lookup = CompletableFuture.completedFuture(null);
+    private boolean isLookupScheduled;
+
+    /** Begins without registrations. */
+    public LastingRegistrations(Engine engine) {
+        this.engine = engine;
+        this.loop = engine.loop();
+        this.deregistrations = new Deregistrations(engine);
     }
 
     /** A registration that is under way. */
@@ -132,6 +136,7 @@ public final class LastingRegistrations {
             entry.confirmedIndex = index;
             entry.toldIndex = index;
             entry.isMissing = false;
+            scheduleLookup();
         }
         if (entry.confirmed == null && entry.underWay == 0) {
             entries.remove(entry.key, entry);
@@ -200,11 +205,104 @@ public final class LastingRegistrations {
         List<Entry> missing = entries.values().stream()
                 .filter(entry -> entry.confirmed != null)
                 .toList();
-        missing.forEach(entry -> entry.isMissing = true);
+        for (Entry entry : missing) {
+            entry.isMissing = true;
+            // A cluster that was set up again has other indexes.
+            entry.presentIndex = 0;
+        }
         return missing;
     }
 
-    /** Registers one instance in a new session. The application gets the session after the first answer. */
+    private void scheduleLookup() {
+        if (!isLookupScheduled && !entries.isEmpty() && !engine.isClosed()) {
+            isLookupScheduled = true;
+            loop.schedule(Math.max(MIN_LOOKUP_INTERVAL_NANOS, LOOKUP_ROUND_NANOS / entries.size()), () -> {
+                isLookupScheduled = false;
+                scheduleLookup();
+                lookUpNext();
+            });
+        }
+    }
+
+    /** Looks up the next instance of the round, unless the last lookup is in flight. */
+    private void lookUpNext() {
+        ClusterSession session = engine.sessions().present();
+        if (!lookup.isDone() || session.isOver()) {
+            return;
+        }
+        if (round.isEmpty()) {
+            round.addAll(entries.values());
+        }
+        Entry entry = round.poll();
+        if (entry != null && isSettled(entry)) {
+            lookup = new Lookup(session, entry).begin();
+        }
+    }
+
+    /** Whether the present session should have the instance, and nothing in flight may change that. */
+    private boolean isSettled(Entry entry) {
+        return entries.get(entry.key) == entry && entry.confirmed != null && entry.underWay == 0 && !entry.isMissing;
+    }
+
+    /** Forgets the registration. One that the application has begun meanwhile counts. */
+    private void removed(Entry entry) {
+        LOG.warn(
+                "service '{}/{}' was deregistered by another client; it stays removed until this application registers it again",
+                entry.key.name(),
+                entry.key.id());
+        entry.confirmed = null;
+        entry.isMissing = false;
+        if (entry.underWay == 0) {
+            entries.remove(entry.key, entry);
+        }
+    }
+
+    /** Finds out whether a live session still has one instance, and restores it unless an operator has removed it. */
+    private final class Lookup {
+        private final ClusterSession session;
+        private final Entry entry;
+        private final ServiceInstance instance;
+        private final long index;
+
+        Lookup(ClusterSession session, Entry entry) {
+            this.session = session;
+            this.entry = entry;
+            this.instance = entry.confirmed;
+            this.index = entry.confirmedIndex;
+        }
+
+        /** After a failure, the next round tries again. */
+        CompletableFuture<?> begin() {
+            return loop.adopt(deregistrations.lookUp(instance)).thenCompose(found -> {
+                if (found.getServicesList().stream().anyMatch(service -> service.getSession() == session.id())) {
+                    entry.presentIndex = found.getIndex();
+                    return CompletableFuture.completedFuture(null);
+                }
+                long since = Math.max(index, entry.presentIndex);
+                // Without events, only another session's registration shows that it was no operator.
+                boolean isAbsent = found.getServicesCount() == 0;
+                return loop.adopt(deregistrations.isRemovedSince(instance, index, since, isAbsent))
+                        .thenAccept(this::lost);
+            });
+        }
+
+        private void lost(boolean isRemoved) {
+            if (session.isOver() || !isSettled(entry) || entry.confirmedIndex != index) {
+                return;
+            }
+            if (isRemoved) {
+                removed(entry);
+                return;
+            }
+            entry.isMissing = true;
+            Restoration restoration = new Restoration(session, Set.of(session.id()), entry.key);
+            // The application is using this session already.
+            restoration.answered.complete(null);
+            restoration.attempt();
+        }
+    }
+
+    /** Registers one instance again. The application gets a new session after the first answer. */
     private final class Restoration {
         private final ClusterSession session;
         private final Set<Long> ownSessions;
@@ -232,25 +330,12 @@ public final class LastingRegistrations {
                 attempt();
                 return;
             }
-            loop.follow(isRemoved.apply(instance, index), (removed, failure) -> {
+            loop.follow(deregistrations.isRemoved(instance, index), (removed, failure) -> {
                 if (failure == null && removed) {
                     removed(entry);
                 }
                 attempt();
             });
-        }
-
-        /** Forgets the registration. One that the application has begun meanwhile counts. */
-        private void removed(Entry entry) {
-            LOG.warn(
-                    "service '{}/{}' was deregistered by another client; it stays removed until this application registers it again",
-                    key.name(),
-                    key.id());
-            entry.confirmed = null;
-            entry.isMissing = false;
-            if (entry.underWay == 0) {
-                entries.remove(key, entry);
-            }
         }
 
         void attempt() {
@@ -272,7 +357,10 @@ public final class LastingRegistrations {
             ServiceInstance wanted = instance;
             loop.follow(
                     ServiceClaim.claim(
-                            wanted, () -> ownSessions, command -> session.send(command, Retry.UNTIL_RESPONSE), list),
+                            wanted,
+                            () -> ownSessions,
+                            command -> session.send(command, Retry.UNTIL_RESPONSE),
+                            name -> SessionServices.list(engine, name, ReadConsistency.LINEARIZABLE)),
                     (claim, failure) -> {
                         Throwable cause = Failures.unwrap(failure);
                         if (failure == null && claim.isTaken()) {
@@ -301,12 +389,30 @@ public final class LastingRegistrations {
                         key.name(),
                         key.id(),
                         by);
-                onTaken.accept(instance, by);
+                engine.listeners().serviceTaken(instance, by);
             }
             // If it is not missing, another client has registered it after the application did so in this session.
             hasCrossed = false;
-            again(RETRIES_WHILE_TAKEN);
+            awaitRelease(instance, by);
             answered.complete(null);
+        }
+
+        /** Reads until the other session no longer has the instance, since each attempt costs a log entry. */
+        private void awaitRelease(ServiceInstance instance, long by) {
+            loop.schedule(RETRIES_WHILE_TAKEN.delayNanos(retries++), () -> {
+                Entry entry = entries.get(key);
+                if (session.isOver() || entry == null || !entry.isMissing) {
+                    return;
+                }
+                loop.follow(deregistrations.lookUp(instance), (found, failure) -> {
+                    if (failure == null
+                            && found.getServicesList().stream().anyMatch(service -> service.getSession() == by)) {
+                        awaitRelease(instance, by);
+                    } else {
+                        attempt();
+                    }
+                });
+            });
         }
 
         private void registered(Entry entry, int begun, long index) {

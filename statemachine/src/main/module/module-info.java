@@ -18,6 +18,10 @@ module io.balsa.statemachine {
     // For its blocking writes.
     exports io.balsa.statemachine.client.engine to
             io.balsa.cap;
+    exports io.balsa.statemachine.internal.services to
+            io.balsa.discovery;
+    exports io.balsa.statemachine.internal.watches to
+            io.balsa.discovery;
     // Protobuf calls the methods of generated classes by reflection.
     exports io.balsa.statemachine.proto to
             com.google.protobuf,

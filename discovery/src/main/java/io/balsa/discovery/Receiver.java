@@ -3,7 +3,10 @@ package io.balsa.discovery;
 import io.balsa.discovery.ServiceUpdate.Listed;
 import io.balsa.discovery.ServiceUpdate.Reason;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.SystemClock;
+import io.balsa.statemachine.internal.watches.ListenerFailures;
 import io.balsa.statemachine.session.ServiceWatch;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -23,7 +26,9 @@ final class Receiver implements ServiceWatch {
     private final ServiceCopy copy;
     private final UpdateListener listener;
     private final Executor threads;
+    private final ThreadTimer timer;
     private final int mostWaiting;
+    private final ListenerFailures failures = new ListenerFailures();
     private final ArrayDeque<ServiceUpdate> waiting = new ArrayDeque<>();
     private long demand;
     /** How many updates the next list replaces; 0 if no update was dropped. */
@@ -32,14 +37,28 @@ final class Receiver implements ServiceWatch {
     private boolean isRunning;
     private boolean isClosed;
     private boolean hasBegun;
+
+    /** Whether the next list replaces an update on which the listener failed. */
+    private boolean hasFailed;
+
+    /** Whether the listener gets nothing until the timer ends its backoff. */
+    private boolean isBackingOff;
+
     private RequestException end;
     private volatile long index;
 
     /** @param demand how many updates the listener takes for now */
-    Receiver(ServiceCopy copy, UpdateListener listener, Executor threads, int mostWaiting, long demand) {
+    Receiver(
+            ServiceCopy copy,
+            UpdateListener listener,
+            Executor threads,
+            ThreadTimer timer,
+            int mostWaiting,
+            long demand) {
         this.copy = copy;
         this.listener = listener;
         this.threads = threads;
+        this.timer = timer;
         this.mostWaiting = mostWaiting;
         this.demand = demand;
     }
@@ -75,6 +94,7 @@ final class Receiver implements ServiceWatch {
     synchronized void end(RequestException cause) {
         if (end == null) {
             end = cause;
+            isBackingOff = false;
             run();
         }
     }
@@ -87,7 +107,7 @@ final class Receiver implements ServiceWatch {
     }
 
     private void run() {
-        if (!isRunning && !isClosed) {
+        if (!isRunning && !isClosed && !isBackingOff) {
             isRunning = true;
             threads.execute(this::deliver);
         }
@@ -100,11 +120,34 @@ final class Receiver implements ServiceWatch {
                 index = update.index();
             }
         } catch (RuntimeException | Error failure) {
+            if (ListenerFailures.resumes(() -> listener.resumesAfter(failure))) {
+                backOff(failures.backoffNanos(
+                        "the watch of " + copy.selection(), failure, SystemClock.INSTANCE.nanoTime()));
+                return;
+            }
             LOG.error("the watch of {} ends: its listener failed", copy.selection(), failure);
             close();
             tellEnd(NotApplied.because(
                     "the watch of " + copy.selection() + " ends: its listener failed with " + failure, failure));
         }
+    }
+
+    /** Replaces the failed update and those behind it by a list, unless the watch is ending. */
+    private synchronized void backOff(long delayNanos) {
+        hasFailed = true;
+        isRunning = false;
+        isBackingOff = end == null;
+        merged = isBackingOff ? merged + waiting.size() + 1 : 0;
+        waiting.clear();
+        if (isBackingOff) {
+            timer.schedule(delayNanos, this::resume);
+        }
+        run();
+    }
+
+    private synchronized void resume() {
+        isBackingOff = false;
+        run();
     }
 
     /** The next update for the listener; null if there is no update now. {@link #run} then starts a new task. */
@@ -140,7 +183,8 @@ final class Receiver implements ServiceWatch {
 
     /** Creates the list for a slow listener. Called with the copy's lock, so that the next offered changes follow this list. */
     synchronized Listed caughtUp(InstanceList newest) {
-        Reason reason = hasBegun ? Reason.SLOW_RECEIVER : Reason.FIRST;
+        Reason reason = hasFailed ? Reason.RELISTED : hasBegun ? Reason.SLOW_RECEIVER : Reason.FIRST;
+        hasFailed = false;
         Listed listed = new Listed(newest, reason, merged);
         merged = 0;
         taken();

@@ -9,6 +9,8 @@ import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.ThreadShortage;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.services.InstanceRules;
+import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.ServiceWatch;
@@ -104,6 +106,10 @@ public final class RegistryDiscovery implements ServiceDiscovery {
             if (instance.metadata().containsKey(HealthCheckConfig.METADATA_KEY)) {
                 require(Capability.ACTIVE_CHECKS);
             }
+            InstanceRules.problem(instance.address(), instance.metadata()).ifPresent(problem -> {
+                throw new InvalidRequestException(
+                        what("register", instance.name(), instance.id()) + " was refused: " + problem);
+            });
             return registrations.register(instance);
         });
     }
@@ -238,7 +244,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         }
         while (true) {
             ServiceCopy copy = copies.get(selection);
-            Receiver receiver = new Receiver(copy, listener, threads, options.pendingChanges(), demand);
+            Receiver receiver = new Receiver(copy, listener, threads, timer, options.pendingChanges(), demand);
             if (copy.add(receiver)) {
                 return receiver;
             }

@@ -46,7 +46,10 @@ public sealed interface ServiceUpdate {
         FIRST,
         /** The registry could not be reached since the application started. An earlier run saved this list. */
         SAVED,
-        /** The registry no longer knows the changes since the last update, for example after a long interruption. */
+        /**
+         * The registry no longer knows the changes since the last update, for example after a long interruption. Also
+         * sent after the listener has thrown.
+         */
         RELISTED,
         /** The receiver was too slow for the changes. */
         SLOW_RECEIVER

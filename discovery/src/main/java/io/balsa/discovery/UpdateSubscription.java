@@ -82,6 +82,12 @@ final class UpdateSubscription implements Flow.Subscription, UpdateListener {
         subscriber.onNext(update);
     }
 
+    /** By the rules of {@link Flow}, a subscriber that throws has cancelled its subscription. */
+    @Override
+    public boolean resumesAfter(Throwable failure) {
+        return false;
+    }
+
     @Override
     public void onEnd(RequestException cause) {
         subscriber.onError(misuse == null ? cause : misuse);

@@ -72,6 +72,7 @@ class DiscoveryArchitectureTest {
                                 "io.balsa.discovery",
                                 "io.balsa.discovery.backend..",
                                 "io.balsa.statemachine.session..",
+                                "io.balsa.statemachine.internal..",
                                 "io.balsa.raft.client.."))
                 .toArray(String[]::new);
         return classes()

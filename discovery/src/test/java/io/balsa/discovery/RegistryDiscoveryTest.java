@@ -137,12 +137,41 @@ class RegistryDiscoveryTest {
     }
 
     @Test
-    void endsTheWatchOfAFailingListenerOnly() {
+    void deliversTheListAgainAfterAListenerHasFailed() {
+        List<ServiceUpdate> updates = Collections.synchronizedList(new ArrayList<>());
+        discovery.watch("orders", update -> {
+            updates.add(update);
+            if (!(update instanceof Listed)) {
+                throw new AssertionError("a defect");
+            }
+        });
+        await().until(() -> updates.size() == 1);
+        discovery.register(instance);
+        await().until(() -> updates.size() == 3);
+        assertThat(updates.get(2)).isInstanceOfSatisfying(Listed.class, listed -> {
+            assertThat(listed.reason()).isEqualTo(Reason.RELISTED);
+            assertThat(listed.list().instances()).containsExactly(instance);
+        });
+    }
+
+    @Test
+    void rejectsAnEmptyAddress() {
+        assertThatThrownBy(() -> discovery.register(ServiceInstance.of("orders", "1", " ", 80)))
+                .hasMessageContaining("the address is empty");
+    }
+
+    @Test
+    void endsOnlyTheWatchOfAFailingListenerThatAsksForIt() {
         CompletableFuture<RequestException> end = new CompletableFuture<>();
         discovery.watch("orders", new UpdateListener() {
             @Override
             public void onUpdate(ServiceUpdate update) {
                 throw new IllegalStateException("a defect");
+            }
+
+            @Override
+            public boolean resumesAfter(Throwable failure) {
+                return false;
             }
 
             @Override

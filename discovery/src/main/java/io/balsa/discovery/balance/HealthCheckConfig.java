@@ -1,6 +1,6 @@
 package io.balsa.discovery.balance;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.statemachine.internal.services.CheckSettings;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
 import java.util.Map;
@@ -21,17 +21,9 @@ import java.util.TreeMap;
  */
 public record HealthCheckConfig(Kind kind, Duration interval, Duration timeout, int threshold, String path) {
     /** The metadata key for the check. */
-    public static final String METADATA_KEY = "check";
+    public static final String METADATA_KEY = CheckSettings.METADATA_KEY;
 
-    private static final Duration SHORTEST = Duration.ofMillis(100);
-    private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
-    /** Limited, because other checks wait for a silent instance. */
-    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final int MOST = 1_000;
-
-    private static final HealthCheckConfig DEFAULTS =
-            new HealthCheckConfig(Kind.HTTP, Duration.ofSeconds(10), Duration.ofSeconds(2), 3, "/");
+    private static final HealthCheckConfig DEFAULTS = from(CheckSettings.DEFAULTS);
 
     /** The types of checks. */
     public enum Kind {
@@ -44,15 +36,7 @@ public record HealthCheckConfig(Kind kind, Duration interval, Duration timeout, 
     /** @throws IllegalArgumentException if a value is out of its range */
     public HealthCheckConfig {
         Objects.requireNonNull(kind, "kind");
-        Durations.requireBetween(SHORTEST, LONGEST_INTERVAL, "interval", interval);
-        Durations.requireBetween(SHORTEST, LONGEST_TIMEOUT, "timeout", timeout);
-        if (threshold < 1 || threshold > MOST) {
-            throw new IllegalArgumentException("threshold must be from 1 to " + MOST + ", not " + threshold);
-        }
-        if (!path.startsWith("/") || path.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            throw new IllegalArgumentException(
-                    "path must begin with / and have no spaces or special characters, unlike '" + path + "'");
-        }
+        CheckSettings.requireRanges(interval, timeout, threshold, path);
     }
 
     /** HTTP, each 10 s, 2 s for an answer, 3 in a row, path {@code /}. */
@@ -78,39 +62,27 @@ public record HealthCheckConfig(Kind kind, Duration interval, Duration timeout, 
      * @throws IllegalArgumentException if there is another setting, or a value is wrong
      */
     public static HealthCheckConfig parse(Map<String, String> settings) {
-        return read(settings, DEFAULTS);
+        return from(CheckSettings.DEFAULTS.overriddenBy(settings));
     }
 
     /** Reads {@code tcp} or {@code http}, with settings after it: {@code http path=/health interval=5s timeout=1s threshold=2}. */
     static HealthCheckConfig parse(String text, HealthCheckConfig otherwise) {
-        String[] words = text.strip().split("\\s+", -1);
-        Kind kind =
-                switch (words[0]) {
-                    case "tcp" -> Kind.TCP;
-                    case "http" -> Kind.HTTP;
-                    default ->
-                        throw new IllegalArgumentException(
-                                "a check begins with tcp or http, not with '" + words[0] + "'");
-                };
-        Map<String, String> settings = new TreeMap<>();
-        for (int i = 1; i < words.length; i++) {
-            int equals = words[i].indexOf('=');
-            if (equals <= 0) {
-                throw new IllegalArgumentException("'" + words[i] + "' is no setting of a check like interval=5s");
-            }
-            settings.put(words[i].substring(0, equals), words[i].substring(equals + 1));
-        }
-        return read(settings, otherwise.withKind(kind));
+        return from(new CheckSettings(
+                        otherwise.kind == Kind.HTTP,
+                        otherwise.interval,
+                        otherwise.timeout,
+                        otherwise.threshold,
+                        otherwise.path)
+                .overriddenBy(text));
     }
 
-    private static HealthCheckConfig read(Map<String, String> settings, HealthCheckConfig otherwise) {
-        SettingsReader reader = new SettingsReader(settings);
-        Duration interval = reader.read("interval", otherwise.interval, Durations::parse);
-        Duration timeout = reader.read("timeout", otherwise.timeout, Durations::parse);
-        int threshold = reader.read("threshold", otherwise.threshold, Integer::valueOf);
-        String path = reader.read("path", otherwise.path, value -> value);
-        reader.end("interval, timeout, threshold, path");
-        return new HealthCheckConfig(otherwise.kind, interval, timeout, threshold, path);
+    private static HealthCheckConfig from(CheckSettings settings) {
+        return new HealthCheckConfig(
+                settings.isHttp() ? Kind.HTTP : Kind.TCP,
+                settings.interval(),
+                settings.timeout(),
+                settings.threshold(),
+                settings.path());
     }
 
     /** The same check of another kind. */

@@ -1,5 +1,6 @@
 package io.balsa.discovery.balance;
 
+import io.balsa.statemachine.internal.services.SettingsReader;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import java.util.Collection;

@@ -4,6 +4,7 @@ import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.pools.SchedulingPool;
+import io.balsa.statemachine.internal.services.InstanceRules;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 /**
  * Checks the service instances that request it ({@link HealthCheckConfig}), while its node leads the cluster. So only one node
  * checks at a time, and the next leader continues. Start one on each node of a cluster; {@code balsa serve} does that
- * automatically.
+ * automatically. Until its process has one, the sessions of an embedded voter reject instances that request a check.
  *
  * <pre>{@code
  * HealthChecker.start("10.0.0.1", node::openSession, () -> node.status().role() == Role.LEADER, HealthCheckConfig.defaults());
@@ -96,6 +97,7 @@ public final class HealthChecker implements AutoCloseable {
     private static HealthChecker start(HealthChecker checker) {
         var unused =
                 checker.looking.scheduleWithFixedDelay(checker::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        InstanceRules.checkerStarted();
         return checker;
     }
 
@@ -184,6 +186,9 @@ public final class HealthChecker implements AutoCloseable {
     @Override
     public void close() {
         synchronized (this) {
+            if (!isClosed) {
+                InstanceRules.checkerClosed();
+            }
             isClosed = true;
         }
         looking.shutdownNow();

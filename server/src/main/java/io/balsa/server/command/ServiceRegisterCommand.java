@@ -6,15 +6,14 @@ import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonObject;
-import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionListener;
 import io.balsa.statemachine.session.SessionState;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -93,7 +92,19 @@ final class ServiceRegisterCommand extends ClusterCommand {
         try (Signals signals = Signals.handle(signal -> stopped.complete(null));
                 Session session = cluster.connectWithTtl(ttl)) {
             register(session, instance);
-            session.addListener(this::tellOfLoss);
+            session.addListener(new SessionListener() {
+                @Override
+                public void onStateChanged(SessionState state) {
+                    tellOfLoss(state);
+                }
+
+                @Override
+                public void onServiceTaken(ServiceInstance taken, long otherSession) {
+                    output.note("not registered now: session " + otherSession
+                            + " has registered the same --id; this instance"
+                            + " returns when that one is gone; give each process its own --id");
+                }
+            });
             stopped.join();
             return ExitCode.OK.code();
         }
@@ -141,15 +152,8 @@ final class ServiceRegisterCommand extends ClusterCommand {
 
     private void register(Session session, ServiceInstance instance) {
         long index = session.services().register(instance);
-        // Unlike --check, --meta accepts any text, and scripts rely on that.
-        Optional<String> warning = ServiceJson.warningOf(instance);
-        warning.ifPresent(output::note);
         output.print(
-                new JsonObject()
-                        .with("name", name)
-                        .with("id", id)
-                        .with("registrationIndex", index)
-                        .withPresent("warning", warning),
+                new JsonObject().with("name", name).with("id", id).with("registrationIndex", index),
                 "registered at index " + index);
     }
 

@@ -82,6 +82,9 @@ final class ServiceResolveCommand extends ClusterCommand {
 
     @Override
     public Integer call() {
+        if (name.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "NAME is empty; name a service, as balsa service list shows them");
+        }
         if (strategy == LoadBalancingStrategy.CONSISTENT_HASH && key == null) {
             throw new CommandFailure(ExitCode.USAGE, "--strategy consistent_hash needs a --key");
         }

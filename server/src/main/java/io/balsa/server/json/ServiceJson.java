@@ -1,11 +1,9 @@
 package io.balsa.server.json;
 
-import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 
 /** Describes instances of services in JSON. */
 public final class ServiceJson {
@@ -23,17 +21,5 @@ public final class ServiceJson {
                 .withIf(service.isFailingCheck(), "checkFailure", service.checkReason())
                 .with("metadata", instance.metadata())
                 .with("registrationIndex", service.registrationIndex());
-    }
-
-    /** The field {@code warning} of a registration: why the cluster can't read the instance's check, if it can't. */
-    public static Optional<String> warningOf(ServiceInstance instance) {
-        try {
-            HealthCheckConfig.of(instance, HealthCheckConfig.defaults());
-            return Optional.empty();
-        } catch (IllegalArgumentException invalid) {
-            return Optional.of("'" + instance.name() + "/" + instance.id() + "' is never checked, since its metadata '"
-                    + HealthCheckConfig.METADATA_KEY + "' is invalid: " + invalid.getMessage()
-                    + "; use a check like 'tcp' or 'http path=/health interval=10s timeout=2s threshold=3'");
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.server.node;
 
 import io.balsa.cap.CapStart;
+import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.http.Monitoring;
@@ -17,12 +18,15 @@ public final class ServedNode implements AutoCloseable {
     private final AuditLog audit;
     private final CapStart cap;
     private final CoordinationNode node;
+    private final HealthChecker checks;
 
     private ServedNode(ServerConfig config) {
         port = NodeStart.openMonitoring(config);
         audit = NodeStart.openAuditLog(config);
         cap = new CapStart(config.cap(), config.capKeys());
         node = NodeStart.start(config, List.of(), cap, audit, Optional.empty());
+        // The instances of tests have addresses at which nothing of theirs listens.
+        checks = HealthChecker.startWithoutChecks(node::openSession, () -> false);
         port.show(node);
         NodeStart.beginCap(config, cap, node);
     }
@@ -59,6 +63,7 @@ public final class ServedNode implements AutoCloseable {
 
     @Override
     public void close() {
+        checks.close();
         cap.close();
         node.close();
         audit.close();

@@ -276,6 +276,7 @@ final class NodeSessions implements AutoCloseable {
                 .build();
         // A user's reads must pass the permission check.
         Dispatcher.of(client).embedIn(clientAddress, checked.equals(service) ? sharedState : Optional.empty());
+        Dispatcher.of(client).askForVoter(() -> node.status().configuration().isVoter(node.id()));
         sessions.put(client, Optional.empty());
         return client;
     }

@@ -67,7 +67,7 @@ public final class CachedValue<T> implements Supplier<T> {
                 return read;
             }
             reason = "its parser returned null";
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             reason = "it must be " + type.expected() + " (" + e.getClass().getSimpleName() + ")";
         }
         LOG.warn("the new value of '{}' can't be read, so the last good one stays in use: {}", key, reason);

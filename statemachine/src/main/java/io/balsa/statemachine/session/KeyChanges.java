@@ -31,7 +31,8 @@ public record KeyChanges(Kind kind, List<KeyChange> changes, long revision) {
         FIRST_STATE,
         /**
          * All keys, since the cluster no longer has all changes after the last call. That happens after a long outage, and if a cluster is
-         * restored that was restored before. Also sent if the changes of one revision do not fit into the client's heap.
+         * restored that was restored before. Also sent if the changes of one revision do not fit into the client's
+         * heap, and after the listener has thrown.
          */
         HISTORY_TOO_SHORT,
         /** All keys, since the cluster was restored from a backup or set up again. Earlier revisions are no longer valid. */

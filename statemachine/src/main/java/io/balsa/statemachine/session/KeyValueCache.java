@@ -250,11 +250,11 @@ public final class KeyValueCache implements AutoCloseable {
         }
     }
 
-    /** Calls a listener of the application. If it throws an exception, the cache goes on. */
+    /** Calls a listener of the application. Whatever it throws, the cache goes on, and calls the other listeners. */
     static <T> void call(String key, Consumer<T> listener, T argument) {
         try {
             listener.accept(argument);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("a listener for changes of '{}' failed", key, e);
         }
     }

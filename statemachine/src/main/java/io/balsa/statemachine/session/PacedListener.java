@@ -19,6 +19,12 @@ public interface PacedListener extends WatchListener {
     /** Completes when the listener would admit the response that it has just rejected. The watch may cancel the future. */
     CompletableFuture<Void> whenReady(int bytes);
 
+    /** The watch ends, so that its remote client learns of the failure, and resumes from its own cursor. */
+    @Override
+    default boolean resumesAfter(Throwable failure) {
+        return false;
+    }
+
     /** Called when the watch has no other change up to a log index, so that a later watch can continue from there. */
     default void onProgress(long index) {}
 

@@ -11,8 +11,12 @@ public interface Services {
 
     /**
      * Registers an instance until this session ends. It replaces an earlier registration, also one of another session.
+     * That one returns within seconds after this one has ended, if its session still lives.
      *
      * @return the log index of the registration
+     * @throws InvalidRequestException if the address is empty, or the metadata has an invalid health check
+     * @throws io.balsa.raft.client.NotAppliedException also if the instance asks for a health check, and this is the
+     *     session of an embedded voter whose process has no {@code HealthChecker}
      */
     long register(ServiceInstance instance);
 

@@ -313,12 +313,17 @@ class KeyRangeWatchTest {
     }
 
     @Test
-    void aListenerThatFailsEndsItsWatch() throws InterruptedException {
+    void aListenerThatFailsCanEndItsWatch() throws InterruptedException {
         BlockingQueue<RequestException> ends = new LinkedBlockingQueue<>();
         client.keyValues().watch(KeyRange.of("failing/"), new KeyChangeListener() {
             @Override
             public void onChanges(KeyChanges changes) {
                 throw new IllegalStateException("broken");
+            }
+
+            @Override
+            public boolean resumesAfter(Throwable failure) {
+                return false;
             }
 
             @Override

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
 
 /**
  * The properties of an application that begin with {@code balsa.discovery.}.
@@ -40,6 +41,9 @@ public record BalsaDiscoveryProperties(
 
     /** @throws IllegalArgumentException if a value is out of range */
     public BalsaDiscoveryProperties {
+        // An environment variable without a value counts as unset.
+        host = StringUtils.hasText(host) ? host : null;
+        instanceId = StringUtils.hasText(instanceId) ? instanceId : null;
         if (port != null && (port < 1 || port > MAX_PORT)) {
             throw new IllegalArgumentException("balsa.discovery.port must be from 1 to " + MAX_PORT + ", not " + port);
         }

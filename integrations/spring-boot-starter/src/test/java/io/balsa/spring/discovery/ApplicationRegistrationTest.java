@@ -64,6 +64,17 @@ class ApplicationRegistrationTest {
                         "spring.cloud.client.ip-address=10.0.0.7");
     }
 
+    @Test
+    void anEmptyHostOrIdCountsAsUnset() {
+        application
+                .withPropertyValues("balsa.discovery.host=", "balsa.discovery.instance-id=")
+                .run(context -> {
+                    Registration registration = context.getBean(Registration.class);
+                    assertThat(registration.getHost()).isEqualTo("10.0.0.7");
+                    assertThat(registration.getInstanceId()).isEqualTo("10.0.0.7:8080");
+                });
+    }
+
     private static ConditionFactory soon() {
         return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(5));
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The calls of one client, and what they share. The public methods may be called from any thread, and enqueue; everything else belongs to the
@@ -92,6 +93,8 @@ public final class Dispatcher {
     /** Whether the servers are members of an application's group, which forward in no version. */
     private volatile boolean isOfGroup;
 
+    private volatile BooleanSupplier isInVoter = () -> false;
+
     /** Why calls fail; null while the client is open. */
     private volatile String whyClosed;
 
@@ -139,6 +142,16 @@ public final class Dispatcher {
     public void embedIn(String address, Optional<SharedState> state) {
         ownNode = new OwnNode(address);
         sharedState = state;
+    }
+
+    /** Tells a new client how to find out whether the server in its process is a voter. */
+    public void askForVoter(BooleanSupplier isVoter) {
+        isInVoter = isVoter;
+    }
+
+    /** Whether the client is embedded in a voter, which may become the leader. */
+    public boolean isInVoter() {
+        return isInVoter.getAsBoolean();
     }
 
     /** Tells a new client that its servers are members of an application's group. */

@@ -7,7 +7,6 @@ import io.balsa.server.http.ApiRequest;
 import io.balsa.server.http.Inputs;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.JsonObject;
-import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.StateClient;
@@ -48,9 +47,7 @@ final class HttpServices {
                     .with("name", instance.name())
                     .with("id", instance.id())
                     .with("registrationIndex", index)
-                    .with("ttlMillis", ttl.toMillis())
-                    // A rejection would drop the running instances that earlier versions accepted.
-                    .withPresent("warning", ServiceJson.warningOf(instance)));
+                    .with("ttlMillis", ttl.toMillis()));
         });
     }
 

@@ -151,6 +151,11 @@ public final class Engine {
         return opensOnDemand;
     }
 
+    /** Whether this client is embedded in a voter, which may become the leader. */
+    public boolean isInVoter() {
+        return dispatcher.isInVoter();
+    }
+
     public Proposer proposer() {
         return proposer;
     }

@@ -8,6 +8,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Holders;
@@ -292,7 +293,31 @@ public final class DetachedLeases {
                 builder ->
                         builder.setRegisterService(RegisterService.newBuilder().setInstance(wanted)));
         Optional<InvalidRequestException> refusal = operation.refusal();
-        return refusal.isPresent() ? failedFuture(refusal.get()) : register(operation, wanted, ttl, MAX_TRIES);
+        if (refusal.isPresent()) {
+            return failedFuture(refusal.get());
+        }
+        Optional<RequestException> rejection = InstanceAdmission.rejection(engine, instance);
+        if (rejection.isEmpty()) {
+            return register(operation, wanted, ttl, MAX_TRIES);
+        }
+        // Each heartbeat is a registration, so a rejection would drop a running instance.
+        return isListed(wanted, what)
+                .thenCompose(isListed ->
+                        isListed ? register(operation, wanted, ttl, MAX_TRIES) : failedFuture(rejection.get()));
+    }
+
+    /** Whether the cluster has this instance with the same address and metadata. */
+    private CompletableFuture<Boolean> isListed(io.balsa.statemachine.proto.ServiceInstance wanted, String what) {
+        ListServices list = ListServices.newBuilder()
+                .setName(wanted.getName())
+                .setOnlyId(wanted.getId())
+                .build();
+        return engine.read(ReadConsistency.LINEARIZABLE, query -> query.setListServices(list), what)
+                .thenApply(answer -> answer.getServiceList().getServicesList().stream()
+                        .map(io.balsa.statemachine.proto.RegisteredService::getInstance)
+                        .anyMatch(listed -> listed.getId().equals(wanted.getId())
+                                && listed.getAddress().equals(wanted.getAddress())
+                                && listed.getMetadataMap().equals(wanted.getMetadataMap())));
     }
 
     /** Opens the session of the instance or renews it. Then it registers the instance, unless the session has done so before. */

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.client.features;
 
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
@@ -18,6 +19,7 @@ import io.balsa.statemachine.session.ServiceWatch;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -49,6 +51,10 @@ public final class SessionServices implements Services {
     }
 
     private CompletableFuture<Long> begin(Operation operation, ServiceInstance instance) {
+        Optional<RequestException> rejection = InstanceAdmission.rejection(engine, instance);
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
+        }
         return engine.call(() -> follow(
                 registrations.begin(instance),
                 engine.commands().submit(operation).thenApply(outcome -> {

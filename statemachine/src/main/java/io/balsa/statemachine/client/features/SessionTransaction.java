@@ -1,5 +1,6 @@
 package io.balsa.statemachine.client.features;
 
+import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
@@ -51,14 +52,35 @@ public final class SessionTransaction implements Transaction {
 
     @Override
     public TransactionResult commit() {
+        rejection().ifPresent(rejection -> {
+            throw rejection;
+        });
         Attempt attempt = new Attempt();
         return attempt.result(engine.commands().call(attempt.operation()));
     }
 
     @Override
     public CompletableFuture<TransactionResult> commitAsync() {
+        Optional<RequestException> rejection = rejection();
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
+        }
         Attempt attempt = new Attempt();
         return engine.deliver(engine.commands().submit(attempt.operation()).thenApply(attempt::result));
+    }
+
+    private Optional<RequestException> rejection() {
+        for (List<Action> actions : List.of(then, otherwise)) {
+            for (Action action : actions) {
+                Optional<RequestException> rejection = action instanceof Action.Register register
+                        ? InstanceAdmission.rejection(engine, register.instance())
+                        : Optional.empty();
+                if (rejection.isPresent()) {
+                    return rejection;
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** What is sent at one call of {@code commit}. */

@@ -109,6 +109,12 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         listAgain(KeyChanges.Kind.CLUSTER_RESTORED);
     }
 
+    /** A list that the listener did not take keeps its reason. */
+    @Override
+    void redeliver() {
+        listAgain(revision == 0 ? reason : KeyChanges.Kind.HISTORY_TOO_SHORT);
+    }
+
     private void dropChunks() {
         chunkedEvents = 0;
         chunkedChanges = null;

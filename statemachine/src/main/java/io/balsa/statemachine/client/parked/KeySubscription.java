@@ -81,6 +81,12 @@ public final class KeySubscription implements Flow.Subscription, KeyChangeListen
         }
     }
 
+    /** By the rules of {@link Flow}, a subscriber that throws has cancelled its subscription. */
+    @Override
+    public boolean resumesAfter(Throwable failure) {
+        return false;
+    }
+
     @Override
     public void onEnd(RequestException cause) {
         if (!isCancelled) {

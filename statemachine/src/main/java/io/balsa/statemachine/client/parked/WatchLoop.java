@@ -11,6 +11,7 @@ import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.ParkedQuery;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.internal.watches.ListenerFailures;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends queries and passes the answers to a listener, until the watch or the session is closed or the listener fails. It continues after a
+ * Sends queries and passes the answers to a listener, until the watch or the session is closed. It continues after a
  * lost session. It has its own lane, on which its state changes and all methods of the subclass run. So the cursor moves only as far as the
  * listener has come.
  *
@@ -65,6 +66,8 @@ abstract class WatchLoop implements Dependents.Dependent {
     private final WatchListener listener;
     private final SessionRuntime.WatchExecutor lane;
     private final Executor executor = this::onLane;
+    private final ListenerFailures failures = new ListenerFailures();
+
     private volatile boolean closed;
     private volatile RequestException sessionEnd;
     /** The answers that the server pushes; null if it keeps no query. */
@@ -106,6 +109,11 @@ abstract class WatchLoop implements Dependents.Dependent {
 
     /** Begins with the whole state again. Called when the cluster was set up again, so that earlier log indexes are invalid. */
     abstract void beginAnew();
+
+    /** Begins with the whole state again, since the listener may have missed a change. */
+    void redeliver() {
+        beginAnew();
+    }
 
     /** Called when the leader has confirmed that nothing has changed, with the age of this news. */
     void unchanged(Duration ago) {}
@@ -353,8 +361,16 @@ abstract class WatchLoop implements Dependents.Dependent {
             RESTARTS.log(what, failure);
             round++;
             askAnew();
-            beginAnew();
+            redeliver();
             retryLater();
+            return;
+        }
+        if (goesOn() && ListenerFailures.resumes(() -> listener.resumesAfter(failure))) {
+            round++;
+            askAnew();
+            redeliver();
+            long nowNanos = engine.runtime().nanoTime();
+            stepAfterDelay(failures.backoffNanos(what + " in session " + engine.id(), failure, nowNanos));
             return;
         }
         LISTENER_FAILED.log(what + " in session " + engine.id(), failure);
@@ -422,6 +438,11 @@ abstract class WatchLoop implements Dependents.Dependent {
         asking = turn;
         int current = round;
         engine.loop().follow(turn, (due, cancelled) -> executor.execute(() -> stepAfter(current)));
+    }
+
+    private void stepAfterDelay(long delayNanos) {
+        int current = round;
+        engine.runtime().schedule(delayNanos, () -> executor.execute(() -> stepAfter(current)));
     }
 
     private void stepAfter(int ofRound) {

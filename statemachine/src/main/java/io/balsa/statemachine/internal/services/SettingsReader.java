@@ -1,19 +1,19 @@
-package io.balsa.discovery.balance;
+package io.balsa.statemachine.internal.services;
 
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Reads the settings of one section of a configuration file. Its messages name each setting as in the file. */
-final class SettingsReader {
+public final class SettingsReader {
     private final Map<String, String> unread;
 
-    SettingsReader(Map<String, String> settings) {
+    public SettingsReader(Map<String, String> settings) {
         unread = new TreeMap<>(settings);
     }
 
     /** Reads a setting, or returns its default. */
-    <T> T read(String name, T absent, Function<String, T> parser) {
+    public <T> T read(String name, T absent, Function<String, T> parser) {
         String text = unread.remove(name);
         if (text == null) {
             return absent;
@@ -28,7 +28,7 @@ final class SettingsReader {
     }
 
     /** Refuses unknown settings. Call it last. */
-    void end(String known) {
+    public void end(String known) {
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "there is no setting '" + unread.keySet().iterator().next() + "' here; there are " + known);

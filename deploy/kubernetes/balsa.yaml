@@ -1,5 +1,8 @@
-# Three Balsa nodes. Set the image, then: kubectl apply -f balsa.yaml.
-# For TLS, create the Secret balsa-tls, and uncomment the lines that begin with #tls.
+# Three Balsa nodes. Set the image, then:
+#   balsa key create cluster.key && kubectl create secret generic balsa-key --from-file=cluster.key
+#   kubectl apply -f balsa.yaml
+# For certificates of your own, create the Secret balsa-tls instead, uncomment the lines that begin with #tls, and delete
+# those that end with #key.
 # Prefer Kustomize, as in docs/kubernetes.md: with this file alone, `kubectl rollout undo` can't undo an edit of the ConfigMap.
 apiVersion: v1
 kind: Service
@@ -130,6 +133,8 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             # Only for the node. BALSA_JAVA_OPTS would also apply to commands that are run in this container.
             - {name: BALSA_SERVER_JAVA_OPTS, value: "-Xmx512m"}
+            # For the node, and for commands that are run in this container.
+            - {name: BALSA_CLUSTER_KEY, value: /etc/balsa-key/cluster.key} #key
             # For commands that are run in this container.
             #tls - {name: BALSA_TLS_CERTIFICATE, value: /etc/balsa-tls/certificate.pem}
             #tls - {name: BALSA_TLS_KEY, value: /etc/balsa-tls/key.pem}
@@ -158,10 +163,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/balsa}
             - {name: config, mountPath: /etc/balsa}
+            - {name: key, mountPath: /etc/balsa-key, readOnly: true} #key
             #tls - {name: tls, mountPath: /etc/balsa-tls, readOnly: true}
       volumes:
         - name: config
           configMap: {name: balsa}
+        - {name: key, secret: {secretName: balsa-key, defaultMode: 0440}} #key
         #tls - name: tls
         #tls   secret: {secretName: balsa-tls, defaultMode: 0440}
   volumeClaimTemplates:

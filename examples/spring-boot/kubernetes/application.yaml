@@ -8,6 +8,7 @@ spring:
 balsa:
   mode: auto
   cluster-id: shop
+  cluster.key: /etc/shop-key/cluster.key
   node-id: ${HOSTNAME}
   data-directory: /var/lib/shop/balsa
   # When a pod starts, its own name may still resolve to the address of its predecessor.

@@ -11,7 +11,7 @@ spec:
     - {name: nodes, port: 7101}
     - {name: clients, port: 7201}
 ---
-# Without TLS and users, Balsa's ports grant all permissions.
+# Only the shop's own pods need Balsa's ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: shop}
@@ -103,9 +103,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/shop}
             - {name: config, mountPath: /etc/shop}
+            - {name: key, mountPath: /etc/shop-key, readOnly: true}
       volumes:
         - name: config
           configMap: {name: shop}
+        - name: key
+          secret: {secretName: shop-key, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

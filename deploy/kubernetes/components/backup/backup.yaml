@@ -35,7 +35,8 @@ spec:
                 - {name: COPIES, value: "7"}
                 - {name: BALSA_CLUSTER, value: "balsa:7201"}
               envFrom:
-                # The component tls provides it.
+                # The components key and tls provide these.
+                - configMapRef: {name: balsa-key-env, optional: true}
                 - configMapRef: {name: balsa-tls-env, optional: true}
               resources:
                 requests: {cpu: 100m, memory: 512Mi}
@@ -43,6 +44,7 @@ spec:
               volumeMounts:
                 - {name: backups, mountPath: /backups}
                 - {name: script, mountPath: /scripts}
+                - {name: key, mountPath: /etc/balsa-key, readOnly: true}
                 - {name: tls, mountPath: /etc/balsa-tls, readOnly: true}
                 - {name: backup-key, mountPath: /etc/balsa-backup, readOnly: true}
           volumes:
@@ -50,6 +52,8 @@ spec:
               persistentVolumeClaim: {claimName: balsa-backups}
             - name: script
               configMap: {name: balsa-backup-script}
+            - name: key
+              secret: {secretName: balsa-key, defaultMode: 0440, optional: true}
             - name: tls
               secret: {secretName: balsa-tls, defaultMode: 0440, optional: true}
             - name: backup-key

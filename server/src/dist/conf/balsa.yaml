@@ -1,6 +1,8 @@
 # One node of three. Only `node.id` differs between the three files. All keys: docs/configuration.md.
 cluster:
   id: main
+  # The same file on all nodes. Create it once, with `balsa key create`: see docs/operations.md.
+  key: /etc/balsa/cluster.key
   # To add or remove nodes, edit `nodes` and restart one node at a time: see docs/membership.md.
   follow_node_list: true
 
@@ -10,8 +12,8 @@ node:
   bind_address: 0.0.0.0
   client_port: 7201
 
-# HTTP API, console and metrics: http://127.0.0.1:7301. While the cluster has no users, each client of this port may change its state. So
-# create users before you name an address that other machines reach, such as "0.0.0.0:7301". See docs/monitoring.md.
+# HTTP API, console and metrics: http://127.0.0.1:7301. For Prometheus or a load balancer's checks, name "0.0.0.0:7301".
+# Other hosts then need HTTPS and credentials for all but probes and metrics. See docs/monitoring.md.
 http:
   endpoints: ["127.0.0.1:7301"]
 

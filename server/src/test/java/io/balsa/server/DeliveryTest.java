@@ -12,6 +12,7 @@ import io.balsa.server.http.Api;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.http.api.HttpPorts;
 import io.balsa.server.support.Cli;
+import io.balsa.server.support.Manifests;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.net.URI;
@@ -256,7 +257,7 @@ class DeliveryTest {
         String text = String.join("\n", Repository.lines(KUBERNETES));
         Map<String, Map<String, Object>> objects = new LinkedHashMap<>();
         Load yaml = new Load(LoadSettings.builder().build());
-        for (Object object : yaml.loadAllFromString(isEncrypted ? text.replace("#tls ", "") : text)) {
+        for (Object object : yaml.loadAllFromString(isEncrypted ? Manifests.withCertificates(text) : text)) {
             Map<String, Object> map = (Map<String, Object>) object;
             objects.put((String) map.get("kind"), map);
         }

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.NativeLock;
+import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ final class EmbeddingExample {
                         .member("n1", "app-1:7101")
                         .member("n2", "app-2:7101")
                         .member("n3", "app-3:7101")
+                        .tls(TlsOptions.clusterKey(Path.of("cluster.key")))
                         .followMemberList()
                         .dataDirectory(Path.of("data"))
                         .start();

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes with TLS and users behind HAProxy, in the configuration that is shipped. Nothing listens at the addresses that the nodes
- * advertise, so all clients stay behind the balancer.
+ * Three processes with a cluster key and users behind HAProxy, in the configuration that is shipped. Nothing listens at
+ * the addresses that the nodes advertise, so all clients stay behind the balancer.
  */
 @Tag("processes")
 @Tag("full")
@@ -60,7 +60,7 @@ class LoadBalancerIT {
     private final List<Session> sessions = new ArrayList<>();
     private final List<LockLease> held = new ArrayList<>();
     private final Queue<String> watched = new ConcurrentLinkedQueue<>();
-    private Path certificates;
+    private Path publicPart;
     private JarCluster cluster;
     private Process haproxy;
     private CompletableFuture<LockLease> waiter;
@@ -69,20 +69,18 @@ class LoadBalancerIT {
     @BeforeEach
     void start() throws IOException {
         Host.requireCommand("haproxy");
-        certificates = directory.resolve("certificates");
-        Cli.run("certificates", "create", "--directory=" + certificates, "balsa=127.0.0.1")
-                .succeeded();
-        options.addAll(List.of(
-                "--timeout=2m",
-                "--tls-authority=" + certificates.resolve("authority.pem"),
-                "--tls-certificate=" + certificates.resolve("client.pem"),
-                "--tls-key=" + certificates.resolve("client-key.pem")));
+        Path key = directory.resolve("cluster.key");
+        Cli.run("key", "create", key.toString()).succeeded();
+        publicPart = Files.writeString(
+                directory.resolve("public.pem"),
+                Cli.run("key", "public", key.toString()).succeeded());
+        options.addAll(List.of("--timeout=2m", "--cluster-key=" + key));
         cluster = JarCluster.of(directory, 3);
         cluster.runAsInstalled();
         cluster.advertise("127.0.0.2");
-        cluster.addConfiguration(
-                "tls: {certificate: %1$s/balsa.pem, key: %1$s/balsa-key.pem, authority: %1$s/authority.pem}\n"
-                        .replace("%1$s", certificates.toString()));
+        for (String id : cluster.ids()) {
+            cluster.place(id, cluster.dataDirectory(id), List.of("env", "BALSA_CLUSTER_KEY=" + key));
+        }
         cluster.startAll();
         startHaproxy();
         awaitHealth();
@@ -153,10 +151,7 @@ class LoadBalancerIT {
                 .ttl(TTL)
                 .requestTimeout(JarProcess.PATIENCE)
                 .credentials(Credentials.password("shop", PASSWORD))
-                .tls(TlsOptions.of(
-                        certificates.resolve("client.pem"),
-                        certificates.resolve("client-key.pem"),
-                        certificates.resolve("authority.pem")))
+                .tls(TlsOptions.clusterKey(publicPart))
                 .build();
         for (int i = 0; i < SESSIONS; i++) {
             sessions.add(Session.connect(address, shop));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
+import io.balsa.raft.tls.TlsOptions;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,6 +19,7 @@ final class ManyGroupsExample {
                 .member("n2", "10.0.0.2:7101")
                 .member("n3", "10.0.0.3:7101")
                 .member("n4", "10.0.0.4:7101")
+                .tls(TlsOptions.clusterKey(Path.of("cluster.key")))
                 .dataDirectory(Path.of("data/n1"))
                 .eachGroup(group -> group.state(Prices::new))
                 .open()) { // starts the replicas that this host has

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.ReplicatedState;
+import io.balsa.raft.tls.TlsOptions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class Prices implements ReplicatedState {
                 .member("n1", "10.0.0.1:7101")
                 .member("n2", "10.0.0.2:7101")
                 .member("n3", "10.0.0.3:7101")
+                .tls(TlsOptions.clusterKey(Path.of("cluster.key")))
                 .followMemberList()
                 .dataDirectory(Path.of("data", args[0]))
                 .state(Prices::new)

@@ -3,13 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.assembly.LocalPorts;
-import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.network.connection.NetworkThreads;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.server.support.Cli;
 import io.balsa.server.support.Repository;
 import io.balsa.testrules.TestTimeouts;
 import java.io.BufferedReader;
@@ -23,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +70,7 @@ class PricesTest {
             ports.put("n" + i, port);
             source = source.replace("10.0.0." + i + ":7101", "127.0.0.1:" + port);
         }
+        Cli.run("key", "create", directory.resolve("cluster.key").toString()).succeeded();
         Path copy = Files.writeString(directory.resolve("Prices.java"), source);
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", directory.toString(), copy.toString()))
@@ -104,29 +99,21 @@ class PricesTest {
     }
 
     private String leader() {
-        try (NetworkThreads threads = NetworkThreads.create("test", 1)) {
-            List<String> leaders = new ArrayList<>();
-            Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> {
-                leaders.clear();
-                for (String id : IDS) {
-                    try (NettyRaftService service = new NettyRaftService(
-                            new HostAndPort("127.0.0.1", ports.get(id)),
-                            "raft-group",
-                            "only",
-                            ServiceConnectionLimits.DEFAULT,
-                            threads)) {
-                        ClientResponse response = service.submit(new ClientRequest.Status())
-                                .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
-                        if (response instanceof ClientResponse.Status status
-                                && status.status().role() == Role.LEADER) {
-                            leaders.add(id);
-                        }
-                    }
-                }
-                return leaders.size() == 1;
-            });
-            return leaders.get(0);
-        }
+        String addresses =
+                ports.values().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        return Awaitility.await()
+                .atMost(TestTimeouts.DEFAULT)
+                .ignoreExceptions()
+                .until(
+                        () -> (String) Cli.runAt(
+                                        addresses,
+                                        "status",
+                                        "--output=json",
+                                        "--cluster-key=" + directory.resolve("cluster.key"))
+                                .json()
+                                .get("leader"),
+                        leader ->
+                                leader != null && members.get(leader).process().isAlive());
     }
 
     @Test

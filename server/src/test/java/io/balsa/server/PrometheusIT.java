@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.http.api.HttpPorts;
+import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
@@ -100,6 +101,48 @@ class PrometheusIT {
 
                 session.services().deregister("orders", "a");
                 prometheus.awaitAnswer("targets", "\"activeTargets\":[]");
+            }
+        }
+    }
+
+    @Test
+    void scrapesANodeWithAKeyAsTheManualSays() throws IOException {
+        Host.requireCommand("prometheus");
+        String key = directory.resolve("cluster.key").toString();
+        Cli.run("key", "create", key).succeeded();
+        Files.writeString(
+                directory.resolve("balsa-public.pem"),
+                Cli.run("key", "public", key).succeeded());
+        Files.copy(
+                Repository.file("deploy/monitoring/prometheus-alerts.yml"), directory.resolve("prometheus-alerts.yml"));
+        try (JarCluster cluster = JarCluster.of(directory, 1)) {
+            cluster.serveHttp();
+            cluster.place("n1", cluster.dataDirectory("n1"), List.of("env", "BALSA_CLUSTER_KEY=" + key));
+            cluster.startAll();
+            String option = "--cluster-key=" + key;
+            Cli.runAt(
+                            cluster.addresses(),
+                            "user",
+                            "add",
+                            "ops",
+                            "--certificate",
+                            "--role=admin",
+                            option,
+                            "--timeout=1m")
+                    .succeeded();
+            Files.writeString(
+                    directory.resolve("balsa-token"),
+                    Cli.runAt(cluster.addresses(), "user", "token", "ops", option, "--timeout=1m")
+                            .succeeded());
+            String page = Files.readString(Repository.file("docs/monitoring.md"));
+            int start = page.indexOf("rule_files:");
+            String configuration = page.substring(start, page.indexOf("```", start))
+                    .replaceFirst("targets: .*", "targets: ['" + cluster.httpAddress("n1") + "']")
+                    .replace("/etc/prometheus", directory.toString());
+            assertThat(configuration).contains("scheme: https");
+            try (Prometheus prometheus =
+                    Prometheus.start(directory, "global: {scrape_interval: 1s}\n" + configuration)) {
+                prometheus.awaitAnswer("query?query=up==1", "\"job\":\"balsa\"");
             }
         }
     }

@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.LoopbackHosts;
 import java.io.IOException;
@@ -81,6 +82,7 @@ class ThreeMachinesTest {
 
     private Machine start(String id, Path hosts) throws IOException {
         Path own = Files.createDirectory(directory.resolve(id));
+        Files.copy(directory.resolve("cluster.key"), own.resolve("cluster.key"));
         Path output = own.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
                         JarProcess.java(),
@@ -117,6 +119,7 @@ class ThreeMachinesTest {
     @Test
     void mayStartMinutesApart() throws Exception {
         Path hosts = LoopbackHosts.write(directory.resolve("hosts"), PORT, List.of("app-1", "app-2", "app-3"));
+        Cli.run("key", "create", directory.resolve("cluster.key").toString()).succeeded();
         Machine first = start("n1", hosts);
         first.awaitLine(line -> saysThatPeersRefuse(line, 2));
         start("n2", hosts);

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Browser;
+import io.balsa.server.support.Cli;
 import io.balsa.server.support.EventReader;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.HttpApiClient;
@@ -18,40 +19,66 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node behind nginx, in the configuration that is shipped. */
+/**
+ * A node with a cluster key behind nginx, in the configuration that is shipped. A second copy of its server listens in
+ * plain text and adds a token, for the clients of the tests that have neither TLS nor a user.
+ */
 @Tag("full")
 class ReverseProxyIT {
     private static final String NAME = "balsa.test";
 
     private final HostAndPort proxy = new HostAndPort("127.0.0.1", LocalPorts.free());
+    private final int tlsPort = LocalPorts.free();
     private final HttpApiClient api = new HttpApiClient(
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), "http://" + proxy + "/balsa");
 
     @TempDir
     private Path directory;
 
+    private Path key;
+    private String token;
     private ServedNode node;
     private Process nginx;
 
     @BeforeEach
     void start() throws IOException {
         Host.requireCommand("nginx");
-        node = new NodePlace()
-                .start(
+        Host.requireCommand("curl");
+        key = directory.resolve("cluster.key");
+        Cli.run("key", "create", key.toString()).succeeded();
+        Files.writeString(
+                directory.resolve("balsa-public.pem"),
+                Cli.run("key", "public", key.toString()).succeeded());
+        Cli.run("certificates", "create", "--directory=" + directory, NAME + "=127.0.0.1")
+                .succeeded();
+        Path config = new NodePlace()
+                .configure(
                         "shop",
                         directory.resolve("n1"),
                         "http: {endpoints: [\"127.0.0.1:0\"], allowed_hosts: [" + NAME + "]}");
-        String site = String.join("\n", Repository.lines("deploy/nginx/balsa.conf"))
+        node = ServedNode.start(Files.writeString(
+                config, Files.readString(config).replace("id: shop", "id: shop, key: '" + key + "'")));
+        balsa("user", "add", "ops", "--certificate", "--role=admin").succeeded();
+        token = balsa("user", "token", "ops").succeeded().strip();
+        String shipped = String.join("\n", Repository.lines("deploy/nginx/balsa.conf"))
                 .replace("127.0.0.1:7301", node.http().toString())
-                .replace("listen 80", "listen " + proxy)
+                .replace("/etc/nginx", directory.toString())
                 .replace("balsa.example.com", NAME);
+        String site = shipped.replace("listen 443", "listen 127.0.0.1:" + tlsPort)
+                + shipped.substring(shipped.indexOf("\nserver {"))
+                        .replace("listen 443 ssl", "listen " + proxy)
+                        .replace(
+                                "client_max_body_size",
+                                "proxy_set_header Authorization 'Bearer " + token + "'; client_max_body_size");
         Files.writeString(
                 directory.resolve("nginx.conf"),
                 """
@@ -87,6 +114,37 @@ class ReverseProxyIT {
         if (node != null) {
             node.close();
         }
+    }
+
+    private Cli.Result balsa(String... arguments) {
+        return node.run(Stream.concat(Stream.of(arguments), Stream.of("--cluster-key=" + key, "--timeout=1m"))
+                .toArray(String[]::new));
+    }
+
+    private String statusOverTls(String authorization) {
+        return Host.run(List.of(
+                        "curl",
+                        "-qsS",
+                        "--noproxy",
+                        "*",
+                        "--cacert",
+                        directory.resolve("authority.pem").toString(),
+                        "-o",
+                        "/dev/null",
+                        "-w",
+                        "%{http_code}",
+                        "-H",
+                        "Authorization:" + authorization,
+                        "https://127.0.0.1:" + tlsPort + "/balsa/v1/locks"))
+                .output();
+    }
+
+    @Test
+    void aClientOfTheProxyNeedsAUserAlsoWhileTheClusterHasNone() {
+        assertThat(statusOverTls("Bearer " + token)).isEqualTo("200");
+        assertThat(statusOverTls("")).isEqualTo("401");
+        balsa("user", "remove", "ops", "--yes").succeeded();
+        assertThat(statusOverTls("")).isIn("401", "403");
     }
 
     private String statusLine(String host) {
@@ -125,7 +183,7 @@ class ReverseProxyIT {
 
     @Test
     void theConsoleReadsAndWritesUnderThePrefix() {
-        node.run("kv", "put", "greeting", "hello", "--timeout=1m").succeeded();
+        balsa("kv", "put", "greeting", "hello").succeeded();
         try (Browser browser = Browser.start(directory)) {
             browser.resize(1280, 8_000);
             browser.visit("http://" + proxy + "/balsa");
@@ -135,7 +193,7 @@ class ReverseProxyIT {
             browser.fill("#key-text", "changed");
             browser.click("#key", "Save");
             await().atMost(JarProcess.PATIENCE)
-                    .until(() -> node.run("kv", "get", "greeting").out().equals("changed\n"));
+                    .until(() -> balsa("kv", "get", "greeting").out().equals("changed\n"));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.server.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
@@ -79,6 +80,19 @@ class BackupJobTest {
         assertThat(surplus).doesNotExist();
         assertThat(volume.toFile().list()).containsAll(EARLIER);
         assertThat(EARLIER).allSatisfy(name -> assertThat(result.output()).contains("Kept " + name));
+    }
+
+    @Test
+    void anEncryptedClusterIsSavedInPlainTextOnlyOnRequest(@TempDir Path data) {
+        start(CoordinationNode.builder("n1")
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
+                .dataDirectory(data)
+                .encryption("0f".repeat(32)));
+        assertFailedWithoutEffect(save("7"), "--plaintext");
+        assertThat(volume.toFile().list()).hasSize(EARLIER.size() + 2);
+        assertThat(save("7", "true")).returns(0, Host.Result::exitCode);
+        Cli.run("backup", "inspect", latest.toString()).succeeded();
+        node.close();
     }
 
     @Test

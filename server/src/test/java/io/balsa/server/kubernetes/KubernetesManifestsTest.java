@@ -1,6 +1,7 @@
 package io.balsa.server.kubernetes;
 
 import static io.balsa.server.support.Manifests.configurationOfPod;
+import static io.balsa.server.support.Manifests.environment;
 import static io.balsa.server.support.Manifests.mountedConfigMap;
 import static io.balsa.server.support.Manifests.outputOf;
 import static io.balsa.server.support.Manifests.parse;
@@ -12,12 +13,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.support.Host;
+import io.balsa.server.support.Manifests;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -82,7 +85,7 @@ class KubernetesManifestsTest {
                     .mapToObj(bits -> all.stream()
                             .filter(name -> (bits & (1 << all.indexOf(name))) != 0)
                             .toList())
-                    .filter(names -> names.contains("tls") || !names.contains("cert-manager"));
+                    .filter(names -> names.contains("tls") ? !names.contains("key") : !names.contains("cert-manager"));
         }
     }
 
@@ -105,12 +108,29 @@ class KubernetesManifestsTest {
         assertThat(node.join()).isEqualTo(!isStopped);
         assertThat(node.tls().isPresent()).isEqualTo(components.contains("tls"));
         assertMountsItsCertificate(objects, pod(objects), components);
+        assertMountsItsKey(objects, pod(objects), components);
+        assertThat(built.toLowerCase(Locale.ROOT)).doesNotContain("insecure");
         if (components.contains("backup")) {
             Object job = at(objects, "CronJob/balsa-backup", "spec", "jobTemplate", "spec", "template", "spec");
             assertThat(environment(objects, job).containsKey("BALSA_TLS_KEY")).isEqualTo(components.contains("tls"));
             assertMountsItsCertificate(objects, job, components);
+            assertMountsItsKey(objects, job, components);
             assertThat(at(objects, "Deployment/balsa-backups", "spec", "replicas"))
                     .isEqualTo(isStopped ? 1 : 0);
+        }
+    }
+
+    private static void assertMountsItsKey(Map<String, Object> objects, Object pod, List<String> components) {
+        Object path = environment(objects, pod).get("BALSA_CLUSTER_KEY");
+        if (components.contains("key")) {
+            assertThat(path)
+                    .isEqualTo(at(named(at(container(pod), "volumeMounts"), "key"), "mountPath") + "/cluster.key");
+            assertThat(Repository.lines("docs/kubernetes.md"))
+                    .anyMatch(line -> line.endsWith("kubectl create secret generic "
+                            + at(named(at(pod, "volumes"), "key"), "secret", "secretName")
+                            + " --from-file=cluster.key"));
+        } else {
+            assertThat(path).isNull();
         }
     }
 
@@ -164,8 +184,8 @@ class KubernetesManifestsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void thePlainManifestIsAcceptedAndEqualsTheKustomization(boolean hasTls) throws IOException {
-        String plain = hasTls ? plainManifest().replace("#tls ", "") : plainManifest();
-        String built = build(hasTls ? List.of("tls") : List.of());
+        String plain = hasTls ? Manifests.withCertificates(plainManifest()) : plainManifest();
+        String built = build(List.of(hasTls ? "tls" : "key"));
         assertThat(effectOf(built.replace("registry.example.com/balsa:1", "balsa:latest")))
                 .usingRecursiveComparison()
                 .ignoringCollectionOrder()
@@ -220,11 +240,13 @@ class KubernetesManifestsTest {
         return Files.readString(Repository.file("deploy/kubernetes/balsa.yaml"));
     }
 
-    /** Builds the kustomization of the page, with these components uncommented. */
+    /** Builds the kustomization of the page, with only these components. */
     private String build(List<String> components) throws IOException {
         String page = Files.readString(Repository.file("docs/kubernetes.md"));
         int start = page.indexOf("namespace: default");
         String text = page.substring(start, page.indexOf("```", start)).replace("default", "team");
+        assertThat(text).contains("\n" + COMPONENT + "key");
+        text = text.replace(COMPONENT + "key", "#" + COMPONENT + "key");
         for (String name : components) {
             assertThat(text).contains("#" + COMPONENT + name);
             text = text.replace("#" + COMPONENT + name, COMPONENT + name);
@@ -262,21 +284,6 @@ class KubernetesManifestsTest {
         objects.keySet().removeIf(name -> name.startsWith("ConfigMap/"));
         objects.forEach((name, object) -> effect.put(name, at(object, "spec")));
         return effect;
-    }
-
-    private static Map<Object, Object> environment(Map<String, Object> objects, Object pod) {
-        Map<Object, Object> variables = new TreeMap<>();
-        if (((Map<?, ?>) container(pod)).get("envFrom") instanceof List<?> sources) {
-            sources.stream()
-                    .map(source -> "ConfigMap/" + at(source, "configMapRef", "name"))
-                    .filter(objects::containsKey)
-                    .forEach(name -> variables.putAll((Map<?, ?>) at(objects, name, "data")));
-        }
-        for (Object variable : (List<?>) at(container(pod), "env")) {
-            boolean isLiteral = ((Map<?, ?>) variable).containsKey("value");
-            variables.put(at(variable, "name"), at(variable, isLiteral ? "value" : "valueFrom"));
-        }
-        return variables;
     }
 
     private static Load yaml() {

@@ -15,8 +15,7 @@ class GuidesTest {
             "needs Docker and Kubernetes; DeliveryTest checks the commands, and KubernetesManifestsTest the files";
     private static final Map<String, String> NOT_TYPED = Map.of(
             "kubernetes.md: Deploy on Kubernetes", NEEDS_KUBERNETES,
-            "kubernetes.md: Enable TLS on Kubernetes", NEEDS_KUBERNETES,
-            "kubernetes.md: Use cert-manager", NEEDS_KUBERNETES,
+            "kubernetes.md: Use your own certificates", NEEDS_KUBERNETES,
             "kubernetes.md: Scale and upgrade", NEEDS_KUBERNETES,
             "kubernetes.md: Roll back or repair a pod", NEEDS_KUBERNETES,
             "kubernetes.md: Replace a lost volume", NEEDS_KUBERNETES,

@@ -31,7 +31,7 @@ final class InstalledCluster implements AutoCloseable {
             install(id, false, List.of(ids));
         }
         operator.begin("operations.md: Install a cluster");
-        operator.skip(2);
+        operator.skip(3);
         operator.typeNext(first());
         operator.end();
     }
@@ -57,10 +57,29 @@ final class InstalledCluster implements AutoCloseable {
         Operator installer = new Operator();
         installer.begin("operations.md: Install a cluster");
         installer.typeNext(machine);
+        if (machine == first()) {
+            installer.typeNext(machine);
+        } else {
+            installer.skip(1);
+            machine.copyFrom(first(), "/etc/balsa/cluster.key");
+        }
         machine.configure(isJoining, all);
         machine.edit(text -> text.replace("id: main", "id: " + this.id));
         installer.typeNext(machine);
         return machine;
+    }
+
+    /** Restarts all nodes in plain text, and has the operator's commands use that. */
+    void makeInsecure() throws IOException, InterruptedException {
+        for (Machine machine : members.values()) {
+            machine.type("systemctl stop balsa");
+            machine.edit(text -> text.replace("  key: /etc/balsa/cluster.key\n", "") + "insecure: true\n");
+        }
+        for (Machine machine : members.values()) {
+            machine.type("systemctl start balsa");
+        }
+        operator.forget("BALSA_CLUSTER_KEY");
+        awaitHealth();
     }
 
     /** Writes the id of a new cluster into the configuration of each member. */

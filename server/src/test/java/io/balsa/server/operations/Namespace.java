@@ -44,6 +44,11 @@ final class Namespace implements AutoCloseable {
         return new Namespace(holder, Long.parseLong(line));
     }
 
+    /** The words that run a command in the network of this namespace. */
+    List<String> enter() {
+        return List.of("nsenter", "--net=/proc/" + pid + "/ns/net");
+    }
+
     /** The number of the first process. */
     long pid() {
         return pid;

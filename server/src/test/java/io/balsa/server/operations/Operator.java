@@ -93,6 +93,11 @@ final class Operator {
         return machine.run(Machine.ROOT, withExports(commands), "");
     }
 
+    /** Takes back the export of a variable. */
+    void forget(String variable) {
+        exports.removeIf(line -> line.startsWith("export " + variable + "="));
+    }
+
     private String withExports(String commands) {
         return String.join("\n", exports) + "\n" + commands;
     }

@@ -9,14 +9,17 @@ import io.balsa.server.support.Host;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Manifests;
+import io.balsa.server.support.ReleasedServer;
 import io.balsa.server.support.Repository;
 import io.balsa.server.support.YamlTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kustomization that a user wrote for a release works with today's manifests, and the names in it remain. */
 @DisabledIfEnvironmentVariable(
@@ -145,6 +149,54 @@ class ReleasedDeploymentIT {
                 assertThat(expected.stringsIfAny("metrics"))
                         .isSubsetOf(ReleasedOperationsIT.metricNames(http).toList());
             });
+        }
+    }
+
+    /**
+     * The pod of the last release's overlay changes only its image, so either version must start with the other's
+     * settings and data.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOverlayRollsForwardAndBack(boolean hasTls) throws IOException {
+        Host.requireRoot("the node runs in a network namespace");
+        Host.requireCommand("ip");
+        Host.requireSuccess("namespaces are not permitted", "unshare", "--net", "true");
+        Release release = Release.withKustomization().get(0);
+        String built = build(release, hasTls ? List.of("tls") : List.of());
+        assertThat(built).as("it needs no new Secret").doesNotContain("balsa-key");
+        Map<String, Object> objects = Manifests.parse(built);
+        if (hasTls) {
+            Path secret = directory.resolve("balsa-tls");
+            Cli.run("certificates", "create", "--directory=" + secret, "balsa=balsa,balsa-1.balsa")
+                    .succeeded();
+            Files.move(secret.resolve("balsa.pem"), secret.resolve("certificate.pem"));
+            Files.move(secret.resolve("balsa-key.pem"), secret.resolve("key.pem"));
+        }
+        Optional<ReleasedServer> last = Optional.of(ReleasedServer.last());
+        assertStarts(objects, last);
+        if (!hasTls) {
+            try (JarProcess node = Manifests.startPod(objects, directory, Optional.empty())) {
+                assertThat(node.awaitEnd().err()).contains("BALSA_INSECURE");
+            }
+            Path overlay = directory.resolve("my-balsa");
+            Files.write(
+                    overlay.resolve("kustomization.yaml"),
+                    Repository.lines("docs/kubernetes.md").stream()
+                            .filter(line -> line.startsWith("patches: "))
+                            .toList(),
+                    StandardOpenOption.APPEND);
+            objects =
+                    Manifests.parse(Manifests.outputOf(Host.run(List.of("kubectl", "kustomize", overlay.toString()))));
+        }
+        assertStarts(objects, Optional.empty());
+        assertStarts(objects, last);
+    }
+
+    private void assertStarts(Map<String, Object> objects, Optional<ReleasedServer> release) throws IOException {
+        try (JarProcess node = Manifests.startPod(objects, directory, release)) {
+            node.awaitLine(line -> line.startsWith("ready:"));
+            node.terminate().succeeded();
         }
     }
 

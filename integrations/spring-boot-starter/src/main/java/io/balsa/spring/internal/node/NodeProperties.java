@@ -10,13 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -54,22 +49,7 @@ record NodeProperties(
 
     private static final Log LOG = Log.of(NodeProperties.class);
 
-    /** A misspelled key in one of these would leave data unencrypted, or changes unrecorded. Elsewhere it is a warning. */
-    private static final Set<String> STRICT_SECTIONS = Set.of("balsa.encryption", "balsa.audit");
-
     private static final String HEALTH_CHECK_ALIAS = "balsa.network.load-balancer.health-check";
-
-    private static final Map<String, Class<?>> SECTIONS = Map.of(
-            "balsa.encryption",
-            Encryption.class,
-            "balsa.audit",
-            Audit.class,
-            "balsa.health-check",
-            HealthCheck.class,
-            HEALTH_CHECK_ALIAS,
-            HealthCheck.class,
-            "balsa.transactions",
-            Transactions.class);
 
     /** The sections that make no sense within an application, each with what takes its place. */
     private static final Map<String, String> ONLY_FOR_SERVERS = Map.of(
@@ -79,8 +59,10 @@ record NodeProperties(
             "An embedded node reports through the application: use management.* for metrics, probes and traces, and logging.* for"
                     + " the log.");
 
-    /** @throws StartFailure if a property of encryption or of the audit log is misspelled */
+    /** @throws StartFailure see {@link PropertyCheck#rejectMistakes} */
     static NodeProperties of(Environment environment) {
+        // Before the binding, since Boot's own report would print the values, which may be keys.
+        PropertyCheck.rejectMistakes(environment);
         // Environment variables are exempt: those of the command line begin with BALSA_ too.
         UnboundElementsSourceFilter isChecked = new UnboundElementsSourceFilter();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -92,30 +74,12 @@ record NodeProperties(
                 }
             });
         }
-        Binder binder = Binder.get(environment);
-        SECTIONS.forEach((section, type) -> {
-            try {
-                binder.bind(
-                        section, Bindable.of(type), new NoUnboundElementsBindHandler(BindHandler.DEFAULT, isChecked));
-            } catch (BindException e) {
-                // Boot's own report would print the values, which may be keys.
-                if (e.getCause() instanceof UnboundConfigurationPropertiesException unbound) {
-                    String problem = "Balsa has no property "
-                            + unbound.getUnboundProperties().iterator().next().getName() + ".";
-                    if (STRICT_SECTIONS.contains(section)) {
-                        throw new StartFailure(problem, "Correct its name, or remove it.");
-                    }
-                    LOG.warn("{} Correct its name, or remove it.", problem);
-                } else {
-                    throw e;
-                }
-            }
-        });
-        return binder.bindOrCreate("balsa", NodeProperties.class);
+        return Binder.get(environment).bindOrCreate("balsa", NodeProperties.class);
     }
 
     /** Warns of sections that seem to configure an application's own calls, but can't in this one. */
     static void warnOfUnused(Environment environment) {
+        PropertyCheck.warnOfUnknown(environment);
         if ("client".equalsIgnoreCase(environment.getProperty("balsa.mode"))) {
             warnIfSet(
                     environment,

@@ -111,6 +111,7 @@ public final class Sessions {
     }
 
     private static SessionOptions options(BalsaProperties properties, Environment environment, CallTracing tracing) {
+        PropertyCheck.rejectMistakes(environment);
         BalsaProperties.Session session = properties.session();
         SessionOptions.Builder options = SessionOptions.builder()
                 .ttl(session.ttl())

@@ -26,7 +26,12 @@ final class TlsProperties {
      */
     static Optional<TlsOptions> of(BalsaProperties properties, Binder binder) {
         for (String name : List.of(KEY, "balsa.tls.certificate", "balsa.tls.key", "balsa.tls.authority")) {
-            if (binder.bind(name, String.class).map(String::isBlank).orElse(false)) {
+            Optional<String> value =
+                    Optional.ofNullable(binder.bind(name, String.class).orElse(null));
+            if (value.filter(text -> text.contains("-----BEGIN")).isPresent()) {
+                throw new StartFailure(name + " has the content of a PEM file.", "Set it to the path of the file.");
+            }
+            if (value.filter(String::isBlank).isPresent()) {
                 throw new StartFailure(
                         name + " is empty, so connections would be in plain text.",
                         "Set it to the path of a file. If it comes from an environment variable, check that"

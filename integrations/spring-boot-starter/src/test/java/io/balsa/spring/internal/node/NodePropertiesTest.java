@@ -155,7 +155,7 @@ class NodePropertiesTest {
     @Test
     void propertiesWithoutEffectAreWarnings() {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(NodeProperties.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeProperties.class.getPackageName());
         log.start();
         logger.addAppender(log);
         try {
@@ -211,7 +211,7 @@ class NodePropertiesTest {
                     .withPropertyValues(
                             "balsa.health-check.interval=100ms",
                             "balsa.health-check.threshold=1",
-                            "balsa.network.load-balancer.health-check.interval=100",
+                            "balsa.network.load-balancer.health-check.interval=PT0.1S",
                             "balsa.network.load_balancer.health_check.path=/ready",
                             "balsa.wait-for-cluster=1m")
                     .run(context -> {

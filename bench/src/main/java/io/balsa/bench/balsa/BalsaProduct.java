@@ -9,6 +9,10 @@ import io.balsa.raft.RaftGroup;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.storage.EncryptionKey;
 import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.tls.TlsOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -34,10 +38,21 @@ public record BalsaProduct(String name, String configuration, Predicate<Setting>
                         .quickContinuations()),
                 group("encrypted", "encryption at rest", true, member -> member.encryption(keys)),
                 new BalsaProduct(
+                        "cluster-key",
+                        "The public RaftGroup with a cluster key, and so with TLS.",
+                        setting -> setting.network() == Network.TCP,
+                        BalsaProduct::withClusterKey),
+                new BalsaProduct(
                         "bare",
                         "No Raft: three members only send and sync each batch. The followers have their own JVMs.",
                         setting -> setting.equals(new Setting(3, Durability.FSYNC, Network.TCP, setting.directory())),
                         setting -> new BareGroup(setting.directory())));
+    }
+
+    private static ReplicationGroup withClusterKey(Setting setting) throws Exception {
+        Path key = Files.writeString(
+                Files.createDirectories(setting.directory()).resolve("cluster.key"), ClusterKey.create());
+        return EmbeddedGroup.start(setting, true, member -> member.tls(TlsOptions.clusterKey(key)));
     }
 
     private static BalsaProduct core(String name, String with, LogStorageKind log) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Types the commands of {@code docs/security.md} on one cluster, from the first certificate to the way out for a lost password. */
+/** Types the commands of {@code docs/security.md} on one cluster, from the key to the way out for a lost password. */
 @Tag("processes")
 class SecurityIT extends GuidedCluster {
     private static final String PASSWORD_OF_ALICE = "a secret of alice\n";
@@ -16,6 +16,8 @@ class SecurityIT extends GuidedCluster {
 
     @Test
     @Follows({
+        "security.md: Cluster key",
+        "security.md: Connect clients",
         "security.md: TLS and mTLS",
         "security.md: Authentication and RBAC",
         "security.md: Rotate certificates",
@@ -31,10 +33,15 @@ class SecurityIT extends GuidedCluster {
         String tls = operator.textIn("yaml");
 
         operator.typeNext(first);
+        operator.typeNext(first);
+
+        operator.typeNext(first);
         for (Map.Entry<String, Machine> member : cluster.members().entrySet()) {
             String id = member.getKey();
             copyCertificates(id);
-            member.getValue().edit(text -> text + tls.replace("n1", id));
+            member.getValue()
+                    .edit(text ->
+                            text.replaceAll("(?m)^ *key:" + " /etc/balsa/cluster.key.*\n", "") + tls.replace("n1", id));
         }
         operator.typeNext(machines);
         operator.typeNext(machines);

@@ -218,7 +218,8 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ASSEMBLY_KNOWS_NO_CLIENT = ours(
-            ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, PEERS, STORAGE, NETWORK, MEMORY, MEMBERS, HEAP, ASSEMBLY);
+            ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, PEERS, STORAGE, NETWORK, MEMORY, MEMBERS, HEAP, TLS,
+            ASSEMBLY);
 
     /** That package is for applications. */
     @ArchTest

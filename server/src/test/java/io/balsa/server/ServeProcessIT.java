@@ -154,7 +154,10 @@ class ServeProcessIT {
         Files.writeString(
                 file,
                 Files.readString(file)
-                        .replace("node:\n", "node:\n  bind_address: 0.0.0.0\n  client_address: nowhere.invalid\n"));
+                        .replace(
+                                "node:\n",
+                                "insecure: true\nnode:\n  bind_address: 0.0.0.0\n "
+                                        + " client_address: nowhere.invalid\n"));
         try (JarProcess node = JarProcess.start(directory, List.of("serve", "--config", file.toString()))) {
             String ready = node.awaitLine(line -> line.startsWith("ready:"));
             assertThat(ready).contains("clients at " + cluster.address("n1").replace("127.0.0.1", "nowhere.invalid"));

@@ -14,7 +14,7 @@ public final class CertificateHosts {
     private static final Pattern NUMERIC = Pattern.compile("[0-9.]+");
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
     private static final Pattern IPV6 = Pattern.compile("[0-9a-f.]*:[0-9a-f:.]*");
-    private static final Pattern NAME = Pattern.compile("[a-z0-9._-]{1,253}");
+    private static final Pattern NAME = Pattern.compile("(\\*\\.)?[a-z0-9._-]{1,253}");
 
     private CertificateHosts() {}
 

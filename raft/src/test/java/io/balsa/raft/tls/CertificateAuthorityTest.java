@@ -67,7 +67,7 @@ class CertificateAuthorityTest {
     void datesFrom2050OnHaveFourDigitsForTheYear() throws Exception {
         Instant late = Instant.parse("2061-02-03T04:05:06Z");
         X509Certificate certificate =
-                parse(authority.issueForClient("client", YESTERDAY, late).certificate());
+                parse(CertificateAuthority.create("late", YESTERDAY, late).own().certificate());
         assertThat(certificate.getNotAfter().toInstant()).isEqualTo(late);
     }
 

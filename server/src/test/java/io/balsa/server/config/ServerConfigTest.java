@@ -249,7 +249,8 @@ class ServerConfigTest {
                 Arguments.of(
                         "just text\n",
                         ":1: expected a mapping with the keys cluster, node, nodes, network, raft, log,"
-                                + " snapshot, state, health_check, audit, transactions, tls, encryption, http,"
+                                + " snapshot, state, health_check, audit, transactions, insecure, tls,"
+                                + " encryption, http,"
                                 + " monitoring, cap, consistency, fault_tolerance, found a text"),
                 Arguments.of("cluster:\n  id: a\n node: b\n", ":3: not valid YAML: "),
                 Arguments.of(

@@ -97,7 +97,8 @@ final class UserService implements RaftService, AutoCloseable {
                                     new ClientResponse.Unavailable(rules.hasUsers() ? NOT_CURRENT : NOT_CONFIRMED)));
         }
         AccessRules present = rules.present();
-        if (present.isOpen() && gate.observer() == AccessObserver.NONE) {
+        // A client that needs a user loses its admission with the cluster's last user.
+        if (present.isOpen() && !client.needsUser() && gate.observer() == AccessObserver.NONE) {
             return stillAllowed(request, present, service.submit(checked(request, present, login.rights())));
         }
         AccessGate.Login known = login;
@@ -119,7 +120,7 @@ final class UserService implements RaftService, AutoCloseable {
         List<ClientRequest.Propose> marked = new ArrayList<>(commands.size());
         for (int i = 0; i < commands.size(); i++) {
             ClientRequest.Propose command = commands.get(i);
-            if (!present.isOpen()
+            if ((!present.isOpen() || client.needsUser())
                     && (known.rules() != present || !known.rights().allow(gate.demandOf(command)))) {
                 return RaftService.super.submitAll(commands, responses);
             }

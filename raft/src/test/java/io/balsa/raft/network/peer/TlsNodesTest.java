@@ -72,7 +72,7 @@ class TlsNodesTest {
         NettyTransport transport = new NettyTransport(
                 NodeIdentity.ofThisRun(cluster, id, NodeIdentity.randomId(), ""),
                 new HostAndPort("127.0.0.1", 0),
-                Map.of(),
+                Map.of(id, new HostAndPort("127.0.0.1", 0)),
                 TransportLimits.DEFAULT,
                 KnownPeers.inMemory(),
                 ProtocolVersions.CURRENT,

@@ -32,6 +32,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -369,8 +370,7 @@ class RestoreRulesTest {
         "shop,  n2, recover --yes --from,  n1,       choose a new one",
         "other, n1, recover --yes --from,  n1,       is not empty",
         "other, n2, recover --from,        n1,       nothing was done",
-        "shop,  n2, data restore --from,   n1,       is not a member",
-        "shop,  n1, data restore --from,   n1,       is not empty"
+        "shop,  n2, data restore --from,   n1,       Use 'balsa recover --from"
     })
     void aWrongOrderChangesNothing(String cluster, String id, String command, String source, String why)
             throws Exception {
@@ -391,8 +391,7 @@ class RestoreRulesTest {
     @CsvSource({
         "other, data import --from, db, tea",
         "other, backup restore, n1/saved.backup, tea milk",
-        "other, recover --yes --from, former, tea milk",
-        "shop, data restore --from, former, tea milk"
+        "other, recover --yes --from, former, tea milk"
     })
     void aNewlyFormattedVolumeCountsAsEmpty(String cluster, String command, String source, String words)
             throws Exception {
@@ -639,34 +638,30 @@ class RestoreRulesTest {
         assertThat(add(missed, "salt")).isEqualTo(" rice salt");
     }
 
-    /** The member n1 gets the older copy, and n2 the same one, a newer one, or none. */
-    @Tag("full")
     @ParameterizedTest
-    @ValueSource(strings = {"older", "newer", "none"})
-    void membersRunOnlyOnTheSameCopyOfADataDirectory(String copyForSecond) throws Exception {
-        imported("n1");
-        add(joined("n2"), "milk");
+    @ValueSource(booleans = {true, false})
+    void aCopyOfAGroupIsRecoveredInsteadOfRestoredSoItsIndexesGrow(boolean isOnDisk) throws Exception {
+        Function<String, RaftGroup<?>> start = cluster -> {
+            RaftGroup.Builder<Store> alone = member(cluster, "n1", List.of("n1"));
+            return keep(isOnDisk ? alone.start() : alone.state(Memory::new).start());
+        };
+        start.apply("shop").propose("milk".getBytes(UTF_8)).join();
         closeAll();
         for (Path file : StoreDirectory.walk(path("n1"))) {
             Files.copy(file, path("older").resolve(path("n1").relativize(file)));
         }
-        start("n1");
-        add(start("n2"), "salt");
+        RaftGroup<?> former = start.apply("shop");
+        former.propose("salt".getBytes(UTF_8)).join();
+        long lastIndex = former.status().lastIndex();
         closeAll();
+        Files.move(path("n1"), path("former"));
 
-        Files.move(path("n1"), path("discarded"));
-        make("shop", "n1", "data restore --from", "older").succeeded();
-        if (!copyForSecond.equals("none")) {
-            Files.move(path("n2"), path("newer"));
-            make("shop", "n2", "data restore --from", copyForSecond).succeeded();
-        }
-        RaftGroup<Store> first = start("n1");
-        start("n2");
+        Cli.Result rejected = make("shop", "n1", "data restore --from", "older");
 
-        if (copyForSecond.equals("older")) {
-            assertThat(add(first, "rice")).isEqualTo("tea milk rice");
-        } else {
-            awaitExclusion(first::status, "not the one that they know");
-        }
+        assertThat(rejected.exitCode()).isEqualTo(ExitCode.USAGE.code());
+        assertThat(rejected.err()).contains("fencing tokens", "balsa recover --from");
+        assertThat(path("n1")).doesNotExist();
+        make("shop-2", "n1", "recover --yes --from", "older").succeeded();
+        assertThat(start.apply("shop-2").status().lastIndex()).isGreaterThan(lastIndex);
     }
 }

@@ -10,7 +10,6 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.storage.directory.DataDirectory;
-import io.balsa.raft.storage.metadata.FileHardStateStorage;
 import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
 import io.balsa.server.support.Transcript;
 import java.io.IOException;
@@ -113,6 +112,7 @@ class StoppedNodeCommandsTest {
 
     @Test
     void aCopyReplacesNoDataAndServesMembersOnly() throws IOException {
+        DataDirectory.open(temporary.resolve("new-n1"), "orders", NodeId.of("n1")).close();
         play("refused-copies");
         assertThat(temporary.resolve("new-n3")).doesNotExist();
     }
@@ -132,26 +132,14 @@ class StoppedNodeCommandsTest {
         }
         Files.move(data(), temporary.resolve("other"));
         Files.move(copy, data());
-        play("restored");
-        try (DataDirectory made = DataDirectory.open(temporary.resolve("new-n1"), "orders", NodeId.of("n1"));
-                LogStorage log = made.openLog()) {
-            assertThat(log.read(2, 2, 1_000).get(0).payload()).isEqualTo(command);
-        }
+        play("copy-of-application");
+        assertThat(temporary.resolve("new-n1")).doesNotExist();
     }
 
     @Test
     @Tag("case-91")
-    void everyNodeGetsACopyOfTheLogOfAnApplication() throws IOException {
-        play("restored");
-        try (DataDirectory original = DataDirectory.open(data(), "orders", NODE);
-                DataDirectory made = DataDirectory.open(temporary.resolve("new-n1"), "orders", NodeId.of("n1"));
-                LogStorage log = made.openLog();
-                FileHardStateStorage hardState = made.openHardState();
-                FileSnapshotStorage snapshots = made.openSnapshots()) {
-            assertThat(log.lastIndex()).isEqualTo(3);
-            assertThat(hardState.load().term()).isGreaterThan(1_000_000_000_000L);
-            assertThat(snapshots.latest()).isPresent();
-            assertThat(made.storeId()).isNotEqualTo(original.storeId());
-        }
+    void theSnapshotOfAnApplicationIsNotTakenForThatOfBalsa() {
+        play("copy-of-application");
+        assertThat(temporary.resolve("new-n1")).doesNotExist();
     }
 }

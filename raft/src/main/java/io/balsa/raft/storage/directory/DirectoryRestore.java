@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,9 +22,7 @@ import java.util.Optional;
 final class DirectoryRestore {
     private DirectoryRestore() {}
 
-    /** @param storeIds those of all members' new directories; if empty, the directory gets a random one, and no copy of a state on disk */
-    static void restore(
-            Path backup, Path target, String clusterId, NodeId nodeId, long leastTerm, Map<NodeId, byte[]> storeIds) {
+    static void restore(Path backup, Path target, String clusterId, NodeId nodeId) {
         checkIsOfOneNode(backup, clusterId);
         DirectoryOfNewCluster.requireEmpty(target);
         try {
@@ -35,7 +32,6 @@ final class DirectoryRestore {
             saveTerm(
                     FileHardStateStorage.open(backup.resolve(DataDirectory.HARD_STATE))
                             .load(),
-                    leastTerm,
                     target);
             for (String name :
                     List.of(MembersFile.FOUNDERS, StateKind.FILE, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
@@ -43,12 +39,6 @@ final class DirectoryRestore {
                     DurableFiles.copy(backup.resolve(name), target.resolve(name));
                 }
             }
-            if (!storeIds.isEmpty() && StateKind.usesStore(backup)) {
-                DurableFiles.copy(
-                        GroupLayout.storeOf(backup).store().getParent(),
-                        GroupLayout.storeOf(target).store().getParent());
-            }
-            DirectoryOfNewCluster.acceptOnly(storeIds, target, nodeId);
             DurableFiles.forceDirectory(target);
             // Last, because a directory that has a log but no node.properties is refused. So an interrupted copy can't
             // be
@@ -58,7 +48,7 @@ final class DirectoryRestore {
                     clusterId,
                     nodeId,
                     DirectoryIdentity.peekKeyUses(backup),
-                    storeIds.getOrDefault(nodeId, DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES)));
+                    DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES));
             DurableFiles.forceDirectory(target.toAbsolutePath().getParent());
         } catch (IOException | StorageException e) {
             throw new DataDirectoryException(
@@ -69,11 +59,11 @@ final class DirectoryRestore {
         }
     }
 
-    private static void saveTerm(HardState former, long least, Path target) {
+    private static void saveTerm(HardState former, Path target) {
         Path file = target.resolve(DataDirectory.HARD_STATE);
         FileHardStateStorage.create(file);
         try (FileHardStateStorage hardState = FileHardStateStorage.open(file)) {
-            hardState.save(new HardState(Math.max(former.term() + 1, least), Optional.empty()));
+            hardState.save(new HardState(former.term() + 1, Optional.empty()));
         }
     }
 

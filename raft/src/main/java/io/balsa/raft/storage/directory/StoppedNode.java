@@ -18,7 +18,6 @@ import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The data directory of a stopped node. The node can't start while this is open. Reading and checking it changes no byte. */
@@ -156,17 +155,7 @@ public final class StoppedNode implements AutoCloseable {
      *     cluster or has its log in a shared log
      */
     public void restoreTo(Path target, String clusterId, NodeId nodeId) {
-        restoreTo(target, clusterId, nodeId, 0, Map.of());
-    }
-
-    /**
-     * Like {@link #restoreTo(Path, String, NodeId)}, with the store of a state on disk.
-     *
-     * @param leastTerm beyond all terms of the former cluster, so that its later entries differ from new ones with the same index
-     * @param storeIds those of the new directories of all members. The node accepts no others
-     */
-    public void restoreTo(Path target, String clusterId, NodeId nodeId, long leastTerm, Map<NodeId, byte[]> storeIds) {
-        DirectoryRestore.restore(directory, target, clusterId, nodeId, leastTerm, storeIds);
+        DirectoryRestore.restore(directory, target, clusterId, nodeId);
     }
 
     /**

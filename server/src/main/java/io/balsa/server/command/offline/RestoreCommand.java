@@ -2,6 +2,8 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.storage.directory.StoppedGroup;
+import io.balsa.raft.storage.directory.StoppedHost;
 import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.raft.storage.log.LogReport;
 import io.balsa.raft.storage.snapshot.SnapshotReport;
@@ -28,7 +30,8 @@ import picocli.CommandLine.Option;
             "Stop all nodes, run this for every node with the same copy, then start them. One node gets "
                     + "the state and replicates it to the others. Keys and counters are kept; sessions are dropped.",
             "Never restore a single node this way: it would have lost votes and acknowledged entries. "
-                    + "Start it with an empty data directory and use `member restore` instead."
+                    + "Start it with an empty data directory and use `member restore` instead.",
+            "For an application's RaftGroup, use `recover`."
         })
 final class RestoreCommand implements Callable<Integer> {
     @Option(
@@ -58,7 +61,10 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ServerConfig config = ServerConfig.read(file);
-        try (StoppedNode node = StoppedNode.open(copy, config.encryption())) {
+        try (StoppedNode node = StoppedNode.openNodeOrHost(copy, config.encryption())) {
+            if (StoppedHost.isHost(copy) || StoppedGroup.hasStoreOrSharedLog(copy)) {
+                throw RestoredNode.ofApplication(copy);
+            }
             // The members may be in an encrypted snapshot only, and the new directory needs the id of one.
             node.requireKeys();
             LogReport log = node.verifyLog();
@@ -73,9 +79,8 @@ final class RestoreCommand implements Callable<Integer> {
                     config,
                     membersOf(log, snapshots).or(node::founders),
                     Optional.ofNullable(first).map(MemberCommand::nodeId));
-            boolean isOfBalsa = restored.create(node, log, output);
-            output.print(
-                    json(config, log, restored), isOfBalsa ? lines(config, log, restored) : linesOfCopy(config, log));
+            restored.create(node, copy, output);
+            output.print(json(config, log, restored), lines(config, log, restored));
             return ExitCode.OK.code();
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
@@ -119,13 +124,5 @@ final class RestoreCommand implements Callable<Integer> {
                                 + ", and gets the state from node " + restored.first() + ".",
                 "Restore all other nodes from " + copy + " as well before you start any. The cluster begins when node "
                         + restored.first() + " and most others run.");
-    }
-
-    private List<String> linesOfCopy(ServerConfig config, LogReport log) {
-        return List.of(
-                "Node " + config.nodeId() + " has its data in " + config.dataDirectory() + ", up to entry "
-                        + log.lastIndex() + " of term " + log.lastTerm() + ".",
-                "This is the state of an application, so the restored group repeats the log indexes after this entry.",
-                "Restore all other nodes from " + copy + " as well before you start any.");
     }
 }

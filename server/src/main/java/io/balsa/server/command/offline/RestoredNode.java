@@ -6,8 +6,8 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.backup.BackupFile;
 import io.balsa.raft.storage.directory.DirectoryOfNewCluster;
 import io.balsa.raft.storage.directory.StoppedNode;
+import io.balsa.raft.storage.files.FileOwners;
 import io.balsa.raft.storage.files.PrivateFiles;
-import io.balsa.raft.storage.log.LogReport;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.TemporaryDirectory;
@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -92,30 +91,29 @@ final class RestoredNode {
     /**
      * Creates the directory.
      *
-     * @return false if the copy has the state of an application. Its log is copied then, since only the application can read it
+     * @throws CommandFailure if the copy has the state of an application
      */
-    boolean create(StoppedNode copy, LogReport log, Output output) {
+    void create(StoppedNode copy, Path from, Output output) {
         Path target = config.dataDirectory().toAbsolutePath();
         DirectoryOfNewCluster.requireEmpty(target);
         try (TemporaryFiles temporary = new TemporaryFiles(temporaryBeside(target), output)) {
             // Reading a log may repair its end, and the copy must stay as it is.
             Path replayed = temporary.path().resolve("data");
             copy.restoreTo(replayed, config.clusterId(), self);
-            Optional<BackupFile> state = new SurvivingNode(replayed, config.encryption())
-                    .saveTo(temporary.path().resolve("state"));
-            if (state.isEmpty()) {
-                // No cluster elects a leader in each millisecond.
-                copy.restoreTo(
-                        target,
-                        config.clusterId(),
-                        self,
-                        Instant.now().toEpochMilli(),
-                        storeIds(log.lastIndex(), log.lastTerm()));
-            } else {
-                create(state.get());
-            }
-            return state.isPresent();
+            create(new SurvivingNode(replayed, config.encryption())
+                    .saveTo(temporary.path().resolve("state"))
+                    .orElseThrow(() -> ofApplication(from)));
         }
+    }
+
+    /** Only the application can replay its log, which {@code recover} arranges for the one member of a new group. */
+    static CommandFailure ofApplication(Path copy) {
+        return new CommandFailure(
+                ExitCode.USAGE,
+                copy + " has the data of an application's group, which would reuse its log indexes and fencing tokens if"
+                        + " it were restored this way; nothing was changed. Use 'balsa recover --from "
+                        + FileOwners.forShell(copy) + "' on one member, and let the others join:"
+                        + " docs/group-data.md#restore-a-backup");
     }
 
     static TemporaryDirectory temporaryBeside(Path target) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.LostFiles;
 import io.balsa.raft.storage.EncryptionKeys;
@@ -24,9 +25,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Restarts members whose directories were deleted while they ran. */
+/** Restarts members whose directories were deleted while they ran, or discarded. */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only there can a node tell a deleted directory from a moved one")
 class DeletedDirectoryTest extends GroupFixture {
@@ -173,6 +175,68 @@ class DeletedDirectoryTest extends GroupFixture {
             Files.move(volume, directory);
             startSole(kind, alone);
         }
+    }
+
+    private Path discard(Path directory) {
+        try (StoppedNode stopped = StoppedNode.openNodeOrHost(directory, EncryptionKeys.NONE)) {
+            return stopped.discard();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Sole.class)
+    void aSoleVoterIsRejectedWhileItsDiscardedDataLiesBesideIt(Sole kind) throws Exception {
+        Members alone = new Members("n1");
+        Path directory = data.resolve("n1");
+        startSole(kind, alone).close();
+        Path discarded = discard(directory);
+        Runnable requireRejection = () -> assertThatThrownBy(() -> startSole(kind, alone))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll("was discarded", "balsa backup restore", "To reset", discarded.toString());
+
+        requireRejection.run();
+        assertThat(directory).doesNotExist();
+        // A service manager may create the directory, and the corrupt file may have been the identity.
+        Files.createDirectory(directory);
+        Files.writeString(discarded.resolve(kind == Sole.HOST ? "logs/node.properties" : "node.properties"), "?");
+        requireRejection.run();
+
+        Path elsewhere = Files.move(discarded, data.resolve("elsewhere"));
+        startSole(kind, alone).close();
+        // Once the node has data again, the discarded one means nothing.
+        Files.move(elsewhere, discarded);
+        if (kind == Sole.HOST) {
+            assertThat(openHost(alone).group("a", Words.class)).isPresent();
+        } else {
+            startSole(kind, alone);
+        }
+    }
+
+    @Test
+    void discardedDataDoesNotKeepAnotherClusterFromBootstrapping() throws Exception {
+        Members alone = new Members("n1");
+        startSole(Sole.GROUP, alone).close();
+        discard(data.resolve("n1"));
+
+        RaftGroup<Words> other = start(alone.builder("n1", data).clusterId("other").state(Words::new));
+
+        assertThat(other.status().voters()).containsExactly(other.id());
+    }
+
+    @Test
+    void aFirstMemberThatListsOnlyItselfWaitsForTheOthersAfterADiscard() throws Exception {
+        RaftGroup.Builder<Words> first = RaftGroup.builder("n1")
+                .member("n1", members.addresses.get("n1"))
+                .dataDirectory(data.resolve("n1"))
+                .requestTimeout(TIMEOUT)
+                .state(Words::new);
+        RaftGroup<Words> before = start(first);
+        get(before.changeMembers(new MembershipChange.AddLearner(NodeId.of("n2"), members.addresses.get("n2"))));
+        await(() -> Files.exists(data.resolve("n1.members")));
+        before.close();
+        discard(data.resolve("n1"));
+
+        assertThat(start(first).isLeader()).isFalse();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.storage.directory.DataDirectory;
+import io.balsa.raft.storage.directory.DiscardedData;
 import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.raft.storage.metadata.KnownPeers;
 import java.io.IOException;
@@ -48,6 +49,10 @@ public final class NodeData {
         // Checked first, so that a node that can't run creates no directory.
         PrimitiveTables.requireAgrona();
         NetworkLibraries.requireProtobuf();
+        if (path.isPresent() && settings.isSoleVoter()) {
+            settings.dataDirectory()
+                    .ifPresent(root -> DiscardedData.rejectEmptyStart(root, settings.clusterId, settings.id));
+        }
         return new NodeData(
                 settings.clusterId,
                 settings.id,

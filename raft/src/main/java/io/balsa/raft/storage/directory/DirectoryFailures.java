@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Words the errors of data directories. */
@@ -145,6 +146,16 @@ final class DirectoryFailures {
                         + " Mount the volume, or move the directory's content away and restore a backup. To start"
                         + " empty all the same, only move the content away. If the cluster has other voters, let the"
                         + " node rejoin them: docs/troubleshooting.md#deleted-files");
+    }
+
+    static DataDirectoryException discardedBySoleVoter(Path directory, List<Path> discarded) {
+        return new DataDirectoryException(
+                Reason.DAMAGED,
+                "the data of " + directory + " was discarded, and the node knows no other voter that has it. It would"
+                        + " start empty, and grant old fencing tokens again. Restore a backup with 'balsa backup restore':"
+                        + " docs/backup.md#restore-a-backup. To reset the cluster and start empty all the same, move "
+                        + discarded.stream().map(Path::toString).collect(Collectors.joining(" and "))
+                        + " to another directory. If the cluster has other voters, list them, so that the node rejoins");
     }
 
     static DataDirectoryException otherLog(Path directory, String what) {

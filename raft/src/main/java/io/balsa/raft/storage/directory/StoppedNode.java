@@ -184,10 +184,10 @@ public final class StoppedNode implements AutoCloseable {
     private Path free() {
         Path absolute = directory.toAbsolutePath().normalize();
         int number = 1;
-        Path target = absolute.resolveSibling(absolute.getFileName() + ".discarded-" + number);
+        Path target = absolute.resolveSibling(absolute.getFileName() + DiscardedData.SUFFIX + number);
         while (Files.exists(target)) {
             number++;
-            target = absolute.resolveSibling(absolute.getFileName() + ".discarded-" + number);
+            target = absolute.resolveSibling(absolute.getFileName() + DiscardedData.SUFFIX + number);
         }
         return target;
     }

@@ -67,6 +67,13 @@ public final class KnownMembersFile implements KnownMembers {
                 : PortableNames.resolve(parent, absolute.getFileName() + ".group-", group, ".members");
     }
 
+    /** Whether a sibling of a data directory is its members file, or that of one of its groups. */
+    public static boolean isBeside(Path directory, Path sibling) {
+        String name = sibling.getFileName().toString();
+        return sibling.equals(fileBeside(directory, ""))
+                || (name.startsWith(directory.getFileName() + ".group-") && name.endsWith(".members"));
+    }
+
     @Override
     public Configuration load() {
         try {

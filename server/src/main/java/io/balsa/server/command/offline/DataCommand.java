@@ -33,7 +33,7 @@ public final class DataCommand {
                 "Discard the data of a stopped node whose log or snapshot is corrupt, so that it can rejoin "
                         + "empty and replicate from its peers.",
                 "Nothing is deleted: the directory is renamed to DIR.discarded-N.",
-                "Do this only while a majority of the other members have their data."
+                "Do this only while a majority of the other members have their data, or before a restore."
             })
     static void discard(
             @Mixin StoppedNodeData data,
@@ -53,7 +53,7 @@ public final class DataCommand {
             }
             List<String> lines = new ArrayList<>(nextSteps(data, who));
             Path target = node.discard();
-            lines.add(0, "The data now lies in " + target + "; delete it when you do not need it any more.");
+            lines.add(0, "The data now lies in " + target + "; keep it until the node has its data again.");
             output.print(json(identity, target), lines);
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
@@ -79,6 +79,7 @@ public final class DataCommand {
         }
         return List.of(
                 "Start the node with balsa serve. It waits to be let back in. Then, against a running node of the cluster:",
-                "  balsa member restore " + who);
+                "  balsa member restore " + who,
+                "If the cluster has no other voter, restore a backup instead: docs/backup.md#restore-a-backup");
     }
 }

@@ -238,6 +238,8 @@ public final class HealthVerdict {
                 progress.map(member -> best.commitIndex() - member.matchIndex()).orElse(0L));
         return behind > NEARLY_ALL
                 ? Optional.of("node " + voter + " is " + behind + " entries behind")
-                : answer.flatMap(CopyCheck::ofIncompleteCopy);
+                : progress.filter(CommitAges::isReportedBehind)
+                        .map(member -> CommitAges.describe(voter.toString()))
+                        .or(() -> answer.flatMap(CopyCheck::ofIncompleteCopy));
     }
 }

@@ -9,6 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.CommitAges;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.MemberContacts;
 import io.balsa.raft.health.ValidatorProbe;
@@ -58,6 +59,7 @@ final class DriverHealth {
     private final long timeoutNanos;
     private final long toleranceNanos;
     private final FollowerReports followers;
+    private final CommitAges commits = new CommitAges();
 
     /** From any thread. */
     final MemberContacts contacts = new MemberContacts();
@@ -141,6 +143,8 @@ final class DriverHealth {
         vitals.state.finished(applied, now - Math.max(0, time.tickedNanos() - applier.appliedNanos()));
         vitals.state.observe(applier.applicable(core.commitIndex()), applied, now);
         vitals.behind.observe(leaderAppliedIndex, applied, now);
+        // Commits also age while the group sleeps.
+        commits.observe(core.commitIndex(), time.tickedNanos());
     }
 
     /** Called in each turn, after the core has had its inputs. */
@@ -376,7 +380,7 @@ final class DriverHealth {
 
     /** See {@link FollowerReports#progress}. */
     List<MemberProgress> progress() {
-        return followers.progress();
+        return followers.progress(commits);
     }
 
     /** What a leader has last reported as applied. From any thread. */

@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.health.CommitAges;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.LeaderWarmup;
 import io.balsa.raft.port.Health;
@@ -163,16 +164,17 @@ final class FollowerReports {
     }
 
     /** The core's progress, in which only a healthy member counts as caught up. Priorities and the leader balance go by that. */
-    List<MemberProgress> progress() {
+    List<MemberProgress> progress(CommitAges commits) {
         List<MemberProgress> all = new ArrayList<>();
         for (MemberProgress member : core.progress()) {
             Follower follower = followers.get(member.id());
+            boolean isBehind = commits.isBehind(member);
             all.add(new MemberProgress(
                     member.id(),
                     member.voter(),
                     member.matchIndex(),
-                    member.caughtUp() && follower != null && isFit(follower),
-                    member.mode(),
+                    member.caughtUp() && !isBehind && follower != null && isFit(follower),
+                    isBehind && !member.mode().equals("SNAPSHOT") ? CommitAges.BEHIND : member.mode(),
                     member.silentMillis(),
                     member.roundTripMillis(),
                     member.slow()));

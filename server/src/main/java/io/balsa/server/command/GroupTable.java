@@ -2,6 +2,7 @@ package io.balsa.server.command;
 
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.health.CommitAges;
 import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.network.server.GroupSummary;
@@ -113,7 +114,9 @@ final class GroupTable {
             for (String host : up) {
                 GroupSummary replica = replicas.getOrDefault(host, Map.of()).get(group.name());
                 serving += replica != null && replica.serves() ? 1 : 0;
-                if (replica != null
+                if (replica != null && replica.problem().isEmpty() && isBehind(group.name(), host)) {
+                    problems.add("group '" + group.name() + "' on " + host + ": " + CommitAges.describe(host));
+                } else if (replica != null
                         && replica.problem().isEmpty()
                         && !replica.leader().isEmpty()) {
                     working++;
@@ -129,9 +132,16 @@ final class GroupTable {
             if (replicas.keySet().containsAll(up)) {
                 groups.putIfAbsent(
                         group.name(),
-                        new GroupSummary(group.name(), 0, 0, "", group.voters(), List.of(), "", List.of(), List.of()));
+                        new GroupSummary(group.name(), 0, 0, "", group.voters(), List.of(), "", List.of(), List.of(), List.of()));
             }
         }
+    }
+
+    /** Whether the leader says so. The replica may not know it yet. */
+    private boolean isBehind(String group, String host) {
+        return replicas.values().stream()
+                .map(ofHost -> ofHost.get(group))
+                .anyMatch(replica -> replica != null && replica.behind().contains(host));
     }
 
     private void add(HostAndPort host, String name, ClientResponse response) {

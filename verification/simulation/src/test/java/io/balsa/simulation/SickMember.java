@@ -76,6 +76,12 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     /** Like a version without health reports. */
     boolean isMute;
 
+    /** How long each message to this member takes, besides the usual. */
+    long distanceMillis;
+
+    /** How long each entry occupies the link to this member. All later messages wait behind it. */
+    long millisPerEntry;
+
     int sickCalls;
     Runnable onLeadership = () -> {};
 
@@ -86,6 +92,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     private final SimulatedClock clock;
     private Optional<Site> sick = Optional.empty();
     private long sickMillis;
+    private long linkBusyUntilNanos;
     private long statePausedUntilNanos;
     private boolean isThreadBlocked;
     private boolean wasToldItLeads;
@@ -193,7 +200,8 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     private void carry(NodeId to, Consumer<SickMember> delivery) {
         SickMember peer = group.member(to);
         if (!isCutOff && !peer.isCutOff) {
-            world.after(MILLI / 2, () -> delivery.accept(peer));
+            long queuedNanos = Math.max(0, peer.linkBusyUntilNanos - world.nowNanos());
+            world.after(queuedNanos + peer.distanceMillis * MILLI + MILLI / 2, () -> delivery.accept(peer));
         }
     }
 
@@ -204,6 +212,11 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
 
     @Override
     public void send(Message message) {
+        SickMember to = group.member(message.to());
+        if (message instanceof Message.AppendEntries append && !to.isCutOff) {
+            to.linkBusyUntilNanos = Math.max(to.linkBusyUntilNanos, world.nowNanos())
+                    + append.entries().size() * to.millisPerEntry * MILLI;
+        }
         carry(message.to(), peer -> peer.receiver.onMessage(message));
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.network.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.CommitAges;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.LostFiles;
 import io.balsa.raft.health.MemberRules;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param leader empty if the host knows none
  * @param problem why the host's replica does not work; empty if it does
+ * @param behind the names of the voters that are behind; only the leader knows them
  */
 public record GroupSummary(
         String name,
@@ -33,7 +35,8 @@ public record GroupSummary(
         List<String> learners,
         String problem,
         List<String> warnings,
-        List<String> hostWarnings) {
+        List<String> hostWarnings,
+        List<String> behind) {
     private static final String PART = "balsa-groups";
     private static final String NO_RESTART = " can't restart";
 
@@ -60,7 +63,8 @@ public record GroupSummary(
                             List.copyOf(group.getLearnersList()),
                             group.getProblem(),
                             List.copyOf(group.getWarningsList()),
-                            List.copyOf(group.getHostWarningsList())))
+                            List.copyOf(group.getHostWarningsList()),
+                            List.copyOf(group.getBehindList())))
                     .toList();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("the list of groups is malformed", e);
@@ -131,6 +135,9 @@ public record GroupSummary(
             }
         }
         Reading.findings(MemberRules.slowNetworks(status.progress())).forEach(slow -> group.addWarnings(slow.detail()));
+        status.progress().stream()
+                .filter(member -> member.voter() && CommitAges.isReportedBehind(member))
+                .forEach(member -> group.addBehind(member.id().name()));
         return group.setTerm(status.term())
                 .setAppliedIndex(status.lastApplied())
                 .addAllVoters(names(status.configuration().allVoters()))

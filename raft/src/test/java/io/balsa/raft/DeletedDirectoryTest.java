@@ -218,7 +218,8 @@ class DeletedDirectoryTest extends GroupFixture {
         startSole(Sole.GROUP, alone).close();
         discard(data.resolve("n1"));
 
-        RaftGroup<Words> other = start(alone.builder("n1", data).clusterId("other").state(Words::new));
+        RaftGroup<Words> other =
+                start(alone.builder("n1", data).clusterId("other").state(Words::new));
 
         assertThat(other.status().voters()).containsExactly(other.id());
     }

@@ -112,7 +112,8 @@ class StoppedNodeCommandsTest {
 
     @Test
     void aCopyReplacesNoDataAndServesMembersOnly() throws IOException {
-        DataDirectory.open(temporary.resolve("new-n1"), "orders", NodeId.of("n1")).close();
+        DataDirectory.open(temporary.resolve("new-n1"), "orders", NodeId.of("n1"))
+                .close();
         play("refused-copies");
         assertThat(temporary.resolve("new-n3")).doesNotExist();
     }

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Remembers what was committed 3 s ago. A follower that lacks any of that is behind, however few the entries are.
  *
- * <p>The leader must judge this. A follower that has just restarted does not know what it lacks, and on a slow link the leader's report waits behind
- * the entries. Followers keep the ages too, so that a new leader can judge at once. Not thread-safe.
+ * <p>The leader must judge this. A follower that has just restarted does not know what it lacks, and on a slow
+ * link the leader's report waits behind the entries. Followers keep the ages too, so that a new leader can judge at
+ * once. Not thread-safe.
  */
 public final class CommitAges {
     /** The {@link MemberProgress#mode} of a follower that responds and is behind. */
@@ -49,14 +50,14 @@ public final class CommitAges {
         }
     }
 
-    /** Whether a follower is behind. One that is silent, or whose log the leader does not know yet, has another problem. */
+    /** Whether a follower is behind. One that is silent, or whose log is still unknown, has another problem. */
     public boolean isBehind(MemberProgress follower) {
         return follower.matchIndex() > 0
                 && follower.matchIndex() < overdueIndex
                 && follower.silentMillis() < HealthVerdict.SILENT_MILLIS;
     }
 
-    /** Whether a leader's status shows that a follower is behind. One that gets a snapshot lacks entries that the log has dropped already. */
+    /** Whether a leader's status shows a follower as behind. One that gets a snapshot lacks compacted entries. */
     public static boolean isReportedBehind(MemberProgress follower) {
         return follower.mode().equals(BEHIND)
                 || (follower.mode().equals("SNAPSHOT") && follower.silentMillis() < HealthVerdict.SILENT_MILLIS);

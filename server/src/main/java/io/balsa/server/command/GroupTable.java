@@ -132,7 +132,17 @@ final class GroupTable {
             if (replicas.keySet().containsAll(up)) {
                 groups.putIfAbsent(
                         group.name(),
-                        new GroupSummary(group.name(), 0, 0, "", group.voters(), List.of(), "", List.of(), List.of(), List.of()));
+                        new GroupSummary(
+                                group.name(),
+                                0,
+                                0,
+                                "",
+                                group.voters(),
+                                List.of(),
+                                "",
+                                List.of(),
+                                List.of(),
+                                List.of()));
             }
         }
     }

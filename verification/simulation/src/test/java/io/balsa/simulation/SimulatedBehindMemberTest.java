@@ -50,7 +50,8 @@ class SimulatedBehindMemberTest {
             }
         });
 
-        assertThat(group.run(30_000, () -> assertThat(isHealthy(group)).isTrue()).violation())
+        assertThat(group.run(30_000, () -> assertThat(isHealthy(group)).isTrue())
+                        .violation())
                 .isEmpty();
         assertThat(problems).anyMatch(problem -> problem.contains("lacks committed entries"));
     }
@@ -61,7 +62,11 @@ class SimulatedBehindMemberTest {
         SickGroup group = new SickGroup(1, Product.MEMORY, 3, CompactionPolicy.DEFAULT);
         group.follower().distanceMillis = distanceMillis;
         group.every(10, 2_000, 12_000, group::write);
-        group.every(20, 2_000, 15_000, () -> group.require(isHealthy(group), "health", health(group).toString()));
+        group.every(
+                20,
+                2_000,
+                15_000,
+                () -> group.require(isHealthy(group), "health", health(group).toString()));
 
         assertThat(group.run(15_000, group::leader).violation()).isEmpty();
     }

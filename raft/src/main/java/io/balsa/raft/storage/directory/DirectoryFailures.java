@@ -152,10 +152,10 @@ final class DirectoryFailures {
         return new DataDirectoryException(
                 Reason.DAMAGED,
                 "the data of " + directory + " was discarded, and the node knows no other voter that has it. It would"
-                        + " start empty, and grant old fencing tokens again. Restore a backup with 'balsa backup restore':"
+                        + " start empty, and grant old fencing tokens again. Use 'balsa backup restore':"
                         + " docs/backup.md#restore-a-backup. To reset the cluster and start empty all the same, move "
                         + discarded.stream().map(Path::toString).collect(Collectors.joining(" and "))
-                        + " to another directory. If the cluster has other voters, list them, so that the node rejoins");
+                        + " to another directory. If the cluster has other voters, list them so that it rejoins");
     }
 
     static DataDirectoryException otherLog(Path directory, String what) {

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /**
  * Keeps a sole voter from bootstrapping an empty cluster after its data was {@linkplain StoppedNode#discard discarded}.
  *
- * <p>Other nodes rejoin their peers then, but this one has none. The evidence is the renamed directory, so an operator who wants an empty
- * cluster moves that away.
+ * <p>Other nodes rejoin their peers then, but this one has none. The evidence is the renamed directory, so an
+ * operator who wants an empty cluster moves that away.
  */
 public final class DiscardedData {
     /** Follows the name of a data directory, and precedes a number. */
@@ -63,7 +63,7 @@ public final class DiscardedData {
         }
     }
 
-    /** A directory whose owner is unreadable counts, since that may be why it was discarded. One that was lost before has no data. */
+    /** An unreadable owner counts, since that may be why the directory was discarded. A lost one has no data. */
     private static boolean hasDataOf(Path discarded, String clusterId, NodeId node) {
         Path logOwner = StoppedHost.isHost(discarded) ? GroupLayout.logsOf(discarded) : discarded;
         Optional<DataDirectory.Identity> owner = StoppedNode.ownerOf(logOwner);
@@ -72,6 +72,7 @@ public final class DiscardedData {
                     && NodeId.of(owner.get().nodeId()).name().equals(node.name());
         }
         return Files.isDirectory(discarded)
-                && (!RecreatedDirectory.isLost(logOwner) || Files.exists(discarded.resolve(DirectoryLock.FILE_OF_GROUPS)));
+                && (!RecreatedDirectory.isLost(logOwner)
+                        || Files.exists(discarded.resolve(DirectoryLock.FILE_OF_GROUPS)));
     }
 }

@@ -110,8 +110,9 @@ final class RestoredNode {
     static CommandFailure ofApplication(Path copy) {
         return new CommandFailure(
                 ExitCode.USAGE,
-                copy + " has the data of an application's group, which would reuse its log indexes and fencing tokens if"
-                        + " it were restored this way; nothing was changed. Use 'balsa recover --from "
+                copy
+                        + " has the data of an application's group, which would reuse its log indexes and fencing"
+                        + " tokens if it were restored this way; nothing was changed. Use 'balsa recover --from "
                         + FileOwners.forShell(copy) + "' on one member, and let the others join:"
                         + " docs/group-data.md#restore-a-backup");
     }

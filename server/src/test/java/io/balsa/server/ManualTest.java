@@ -50,8 +50,9 @@ class ManualTest {
     void noGuideNamesARelease() throws IOException {
         List<String> releases = find("`([0-9a-f]{7,8})`", page("internals/formats.md"));
         assertThat(releases).isNotEmpty();
-        // A measurement names the commit that it ran on.
-        assertThat(DocumentsTest.documents().filter(page -> page.matches("docs/(?!performance|benchmarks)[^/]+")))
+        // A measurement names the commit that it ran on, and an upgrade step the release that needs it.
+        assertThat(DocumentsTest.documents()
+                        .filter(page -> page.matches("docs/(?!performance|benchmarks|upgrading)[^/]+")))
                 .isNotEmpty()
                 .noneMatch(page -> releases.stream().anyMatch(String.join("\n", Repository.lines(page))::contains));
     }

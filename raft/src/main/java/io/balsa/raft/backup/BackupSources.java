@@ -22,7 +22,7 @@ public final class BackupSources {
     /** Whether some node has said that it does not encrypt. */
     private boolean hasSeenPlaintext;
 
-    /** @param isPlaintextUnasked whether the backup has no key, although nobody has asked for plaintext */
+    /** @param isPlaintextUnasked whether the backup has no key, and the caller has not asked for plaintext */
     public BackupSources(List<HostAndPort> addresses, boolean isPlaintextUnasked) {
         this.unseen = new ArrayDeque<>(addresses);
         this.isPlaintextUnasked = isPlaintextUnasked;

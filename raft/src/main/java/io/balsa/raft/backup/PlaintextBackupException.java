@@ -2,7 +2,7 @@ package io.balsa.raft.backup;
 
 import io.balsa.raft.core.NodeId;
 
-/** A node encrypts its data, but the backup would be in plaintext, and nobody has asked for that. */
+/** A node encrypts its data, but the backup would be in plaintext, and the caller has not asked for that. */
 public final class PlaintextBackupException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

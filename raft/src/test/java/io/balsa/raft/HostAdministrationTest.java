@@ -126,7 +126,12 @@ class HostAdministrationTest {
         assertThat(tea(host)).isEqualTo("1");
 
         // A late repetition names the former replica, and must not erase its successor.
-        check(() -> change("n3", new MembershipChange.Remove(NodeId.of(host))), votersAre("n3", "n1", "n2"));
+        Runnable allVote = votersAre("n3", "n1", "n2");
+        allVote.run();
+        assertThatThrownBy(change("n3", new MembershipChange.Remove(NodeId.of(host)))::join)
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("use its ID, " + host + ".disk-");
+        allVote.run();
     }
 
     @Test

@@ -300,24 +300,27 @@ class BatchedReadsTest extends GroupFixture {
         assertThat(runs).hasValue(0);
     }
 
-    private static Throwable failureOfNestedRead(RaftGroup<Words> group) {
-        return catchThrowable(group.read(LOCAL, state -> 0)::join);
-    }
-
+    /** An application may shut down its executor before it closes the group. */
     @ParameterizedTest(name = "on an executor of the application: {0}")
     @ValueSource(booleans = {false, true})
     void afterCloseAContinuationMayWaitForAnotherRead(boolean hasExecutor) throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
         open.add(executor::shutdown);
         RaftGroup<Words> group = start(hasExecutor ? alone().executor(executor) : alone());
-        group.awaitReady(TIMEOUT);
-        group.close();
+        CompletableFuture<Void> gate = hold(group);
+        List<CompletableFuture<Throwable>> continuations = readMany(group, 2, state -> 0).stream()
+                .map(read -> read.handle((none, failure) -> catchThrowable(group.read(LOCAL, state -> 0)::join)))
+                .toList();
+        await(() -> figures(group).pending() == 3);
         executor.shutdown();
 
-        for (int i = 0; i < 200; i++) {
-            var nested = group.read(LOCAL, state -> 0)
-                    .handleAsync((none, failure) -> failureOfNestedRead(group), Runnable::run);
-            assertThat(get(nested)).hasCauseInstanceOf(NotAppliedException.class);
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(group::close, task -> new Thread(task).start());
+        await(() -> figures(group).pending() == 0);
+        gate.complete(null);
+
+        for (CompletableFuture<Throwable> continuation : continuations) {
+            assertThat(get(continuation)).hasCauseInstanceOf(NotAppliedException.class);
         }
+        get(closed);
     }
 }

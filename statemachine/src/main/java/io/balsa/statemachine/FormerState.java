@@ -21,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The state of a former cluster, as its snapshots have it, with which a new cluster begins.
@@ -74,15 +73,15 @@ public final class FormerState {
      */
     public static Content count(InputStream state) throws IOException {
         Map<SnapshotRecord.RecordCase, Long> counts = new EnumMap<>(SnapshotRecord.RecordCase.class);
-        AtomicLong generation = new AtomicLong();
+        long[] generation = {0};
         SnapshotCodec.read(state, record -> {
             counts.merge(record.getRecordCase(), 1L, Long::sum);
             if (record.hasHead()) {
-                generation.set(record.getHead().getGeneration());
+                generation[0] = record.getHead().getGeneration();
             }
         });
         return new Content(
-                generation.get(),
+                generation[0],
                 counts.getOrDefault(SnapshotRecord.RecordCase.KEY, 0L),
                 counts.getOrDefault(SnapshotRecord.RecordCase.COUNTER, 0L),
                 counts.getOrDefault(SnapshotRecord.RecordCase.SESSION, 0L),

@@ -7,7 +7,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.HealthCheckConfig;
+import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.client.engine.Operation;
+import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.proto.RegisterService;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceEvent;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -117,7 +121,16 @@ class HealthCheckerTest {
         ServiceInstance instance = ServiceInstance.of(
                         "orders", id, "127.0.0.1", server.getAddress().getPort())
                 .withMetadata(metadata);
-        long index = session.services().register(instance);
+        // As a client of the last release registers it, which does not read the check.
+        RegisterService command =
+                RegisterService.newBuilder().setInstance(Wire.toProto(instance)).build();
+        long index = ((ClientSession) session)
+                .engine()
+                .commands()
+                .call(new Operation("register", builder -> builder.setRegisterService(command)))
+                .result()
+                .getServiceRegistered()
+                .getRegistrationIndex();
         assertThat(session.services()
                         .reportCheckAsync("orders", id, index, true)
                         .join())

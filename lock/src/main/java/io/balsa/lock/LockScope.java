@@ -437,12 +437,11 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
         @Override
         @SuppressWarnings("ReferenceEquality")
-        public boolean isFrom(DistributedLock other) {
+        public boolean covers(DistributedLock other) {
             return locks == other
                     || (locks instanceof LeasingLock own
                             && other instanceof LeasingLock theirs
                             && own.isExclusive()
-                            && theirs.isExclusive()
                             && own.sharesKeysWith(theirs));
         }
 

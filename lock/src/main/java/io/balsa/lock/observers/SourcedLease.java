@@ -7,6 +7,6 @@ import io.balsa.lock.DistributedLock;
  * read lock.
  */
 public interface SourcedLease {
-    /** Whether this lease is certainly what those locks would grant for its key. */
-    boolean isFrom(DistributedLock locks);
+    /** Whether this lease is certainly what those locks would grant for its key, or the write lock of that. */
+    boolean covers(DistributedLock locks);
 }

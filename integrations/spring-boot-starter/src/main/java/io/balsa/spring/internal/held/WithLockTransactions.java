@@ -50,7 +50,7 @@ public final class WithLockTransactions implements EnclosingTransactions, BeanPo
 
     private static boolean holds(Held held, DistributedLock locks, String key) {
         return held.leaseOf(key)
-                .filter(lease -> lease.isValid() && lease instanceof SourcedLease sourced && sourced.isFrom(locks))
+                .filter(lease -> lease.isValid() && lease instanceof SourcedLease sourced && sourced.covers(locks))
                 .isPresent();
     }
 

@@ -11,6 +11,7 @@ import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.lock.LockTimes;
 import io.balsa.lock.NativeLock;
+import io.balsa.lock.NativeReadWriteLock;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.CurrentLock;
@@ -235,6 +236,17 @@ class WithLockTransactionsTest {
                 assertThatThrownBy(() -> token(locks)).isInstanceOf(LockNotAcquiredException.class);
                 assertThatThrownBy(application.getBean(Annotated.class)::token)
                         .isInstanceOf(LockNotAcquiredException.class);
+            });
+        }
+    }
+
+    @Test
+    void aKeptWriteLockCoversTheReadLockButNotTheReverse() {
+        try (NativeReadWriteLock both = NativeReadWriteLock.on(application.getBean(Session.class))) {
+            inTransaction(() -> assertThat(token(both.writeLock())).isEqualTo(token(both.readLock())));
+            inTransaction(() -> {
+                token(both.readLock());
+                assertThatThrownBy(() -> token(both.writeLock())).isInstanceOf(LockNotAcquiredException.class);
             });
         }
     }

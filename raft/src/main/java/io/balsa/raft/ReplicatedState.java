@@ -15,7 +15,7 @@ import java.io.IOException;
  *
  * <p>A new object must be empty. A member creates one when it starts, for each snapshot that it restores, and for a trial of
  * {@link #readState}. These objects must not share anything that changes, such as an injected store.
- * For such a store, implement {@link StateMachine} instead.
+ * A member halts if it can prove that they do, and that this corrupts its state. For such a store, implement {@link StateMachine} instead.
  */
 public interface ReplicatedState {
     /**

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.SharedStoreCheck.SharedStoreException;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.hosted.SnapshotTarget;
@@ -34,6 +35,7 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
 
     private final TrialRestore trial = new TrialRestore(this);
     private final Supplier<? extends M> newState;
+    private final SharedStoreCheck sharing;
     private M state;
     private long index;
     private long timeMillis;
@@ -47,6 +49,7 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
     public ReplicatedStateMachine(Supplier<? extends M> newState) {
         this.newState = newState;
         this.state = Objects.requireNonNull(newState.get(), "the function that makes the state returned null");
+        this.sharing = new SharedStoreCheck(state);
     }
 
     /** The present state. After {@link #restore} it is another object. */
@@ -67,6 +70,21 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
                     + " For a store that exists only once, see docs/migrating.md#keep-a-singleton-store");
         }
         return empty;
+    }
+
+    /** Whether a new object has data that the live one got from the log. */
+    boolean hasData(ReplicatedState fresh) {
+        return index > 0 && sharing.hasData(fresh, state);
+    }
+
+    /** A new object for a snapshot that replaces the live one. */
+    private M successor() {
+        M fresh = anotherState();
+        if (!hasData(fresh)) {
+            return fresh;
+        }
+        sharing.requireClearing(fresh, state);
+        return anotherState();
     }
 
     @Override
@@ -112,6 +130,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             write(state, new DataOutputStream(bytes));
             trial.run(bytes);
             return new HeldSnapshot(index, bytes, null);
+        } catch (SharedStoreException proof) {
+            bytes.release();
+            throw proof;
         } catch (IOException | RuntimeException | Error failure) {
             // The state and the log are intact, so the node continues. If it halted here, it would halt again after
             // every restart, and so would every other member.
@@ -197,9 +218,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         if (format != FORMAT) {
             throw new IOException("the state has format " + format + ", which no version of Balsa writes");
         }
+        state = successor();
         index = data.readLong();
         timeMillis = data.readLong();
-        state = anotherState();
         readState(state, data, watched);
         if (advances && mayKeepTime() && !tryAdvanceAgain()) {
             throw new ChangedByAdvance();

@@ -30,8 +30,10 @@ class CopyOnWriteStateTest extends GroupFixture {
         public View freeze() {
             String frozen = text;
             return output -> {
-                writing.countDown();
-                mayFinish.join();
+                if (!frozen.isEmpty()) {
+                    writing.countDown();
+                    mayFinish.join();
+                }
                 output.writeUTF(frozen);
             };
         }

@@ -3,9 +3,6 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.StateMachine;
 import java.io.ByteArrayOutputStream;
@@ -22,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /** A snapshot never harms its state, and one that fails is a warning. */
 @Tag("slow")
@@ -32,6 +28,7 @@ class SnapshotSafetyTest extends GroupFixture {
     private final AtomicInteger trials = new AtomicInteger();
     private volatile Runnable inWrite = () -> {};
     private volatile Runnable inRead = () -> {};
+    private volatile boolean adds;
 
     enum Kind {
         PLAIN,
@@ -71,7 +68,7 @@ class SnapshotSafetyTest extends GroupFixture {
         @Override
         public void readState(DataInput input) throws IOException {
             inRead.run();
-            store.set(input.readLong());
+            store.set(input.readLong() + (adds ? store.get() : 0));
             trials.incrementAndGet();
         }
     }
@@ -173,23 +170,17 @@ class SnapshotSafetyTest extends GroupFixture {
         assertThat(shared.size()).isEqualTo(100);
     }
 
-    @Test
-    void aTrialThatChangesTheLiveStateIsLogged() throws Exception {
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(TrialRestore.class);
-        lines.start();
-        logger.addAppender(lines);
-        open.add(() -> logger.detachAppender(lines));
-        ByteArrayOutputStream shared = new ByteArrayOutputStream();
-        RaftGroup<?> group = start(new Members("n1").builder("n1", data).state(() -> new Appender(shared)));
+    @ParameterizedTest
+    @EnumSource
+    void aTrialThatChangesTheLiveStateHaltsTheMember(Kind kind) throws Exception {
+        AtomicLong shared = new AtomicLong();
+        adds = true;
+        RaftGroup<?> group = start(kind, () -> shared);
         get(group.propose(COMMAND));
-        get(group.snapshotNow());
 
-        await(() -> {
-            synchronized (lines) {
-                return lines.list.toString().contains("Appender writes other bytes");
-            }
-        });
+        assertThatThrownBy(() -> get(group.snapshotNow())).hasMessageContaining("no snapshot was taken");
+        assertThatThrownBy(() -> get(group.halted())).hasStackTraceContaining("share their data");
+        assertThat(group.status().snapshotIndex()).isZero();
     }
 
     @ParameterizedTest

@@ -1,27 +1,31 @@
 package io.balsa.raft;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
-/** Which states are warned that a trial has changed their data. */
+/** A store that all objects of a state share never gets wrong data unnoticed, and correct states are left alone. */
 class TrialRestoreTest {
     /** What a state writes beside its data. */
     enum Stamp {
@@ -73,37 +77,102 @@ class TrialRestoreTest {
         }
     }
 
-    private static boolean isWarned(Supplier<Sum> state) throws IOException {
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(TrialRestore.class);
-        lines.start();
-        logger.addAppender(lines);
-        ReplicatedStateMachine<Sum> machine = new ReplicatedStateMachine<>(state);
-        machine.apply(new LogEntry(1, 1, EntryType.COMMAND, 0, new byte[1]));
-        try (StateMachine.Snapshot snapshot = machine.cutSnapshot()) {
-            snapshot.writeTo(OutputStream.nullOutputStream());
-        } finally {
-            logger.detachAppender(lines);
+    /** A command adds a name, or removes one that is there. */
+    private record Users(Set<String> store, boolean clears, Stamp stamp) implements ReplicatedState {
+        @Override
+        public byte[] apply(byte[] command) {
+            String name = new String(command, UTF_8);
+            if (!store.remove(name)) {
+                store.add(name);
+            }
+            return null;
         }
-        return lines.list.toString().contains("Sum writes other bytes");
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeUTF(stamp.now());
+            output.writeUTF(String.join(" ", store));
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            input.readUTF();
+            if (clears) {
+                store.clear();
+            }
+            Stream.of(input.readUTF().split(" ", -1))
+                    .filter(name -> !name.isEmpty())
+                    .forEach(store::add);
+        }
+    }
+
+    private static <M extends ReplicatedState> ReplicatedStateMachine<M> after(Supplier<M> state, String... commands) {
+        ReplicatedStateMachine<M> machine = new ReplicatedStateMachine<>(state);
+        for (int i = 0; i < commands.length; i++) {
+            machine.apply(new LogEntry(i + 1, 1, EntryType.COMMAND, 0, commands[i].getBytes(UTF_8)));
+        }
+        return machine;
+    }
+
+    private static InputStream snapshotOf(StateMachine machine) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (StateMachine.Snapshot snapshot = machine.cutSnapshot()) {
+            snapshot.writeTo(bytes);
+        }
+        return new ByteArrayInputStream(bytes.toByteArray());
+    }
+
+    /** Installs the snapshot of a member that has also deleted the first user, and added another. */
+    private static Set<String> caughtUp(Supplier<Users> state, String first) throws IOException {
+        ReplicatedStateMachine<Users> lagging = after(state, first);
+        lagging.restore(snapshotOf(after(() -> new Users(new TreeSet<>(), false, Stamp.NONE), first, first, "new")));
+        return lagging.state().store();
     }
 
     @ParameterizedTest
     @EnumSource
-    void aCorrectStateIsNotWarned(Stamp stamp) throws IOException {
-        assertThat(isWarned(() -> new Sum(new AtomicInteger(), stamp, 100))).isFalse();
+    void aCorrectStateMayWriteTheTime(Stamp stamp) throws IOException {
+        ReplicatedStateMachine<Sum> machine = after(() -> new Sum(new AtomicInteger(), stamp, 100), "add");
+        machine.restore(snapshotOf(machine));
+
+        assertThat(machine.state().store()).hasValue(1);
     }
 
-    /** The size stays, grows beside a timestamp, or exceeds that of a small snapshot. */
+    /** The size grows by a byte, grows beside a timestamp, or would exceed that of a small snapshot. */
     @ParameterizedTest
-    @CsvSource({"NONE, 0", "MILLIS, 100", "RANDOM, 100", "NANOS, 3000000"})
-    void aSharedStoreIsWarned(Stamp stamp, int bytesPerUnit) throws IOException {
+    @CsvSource({"NONE, 1", "MILLIS, 100", "RANDOM, 100", "NANOS, 3000000"})
+    void aTrialDoesNotDoubleASharedStore(Stamp stamp, int bytesPerUnit) throws IOException {
         AtomicInteger shared = new AtomicInteger();
-        Supplier<Sum> later = () -> {
-            // With the same stamp, the store would be recognized before the trial.
-            stamp.awaitOtherThan(stamp.now());
-            return new Sum(shared, stamp, bytesPerUnit);
-        };
-        assertThat(isWarned(later)).isTrue();
+        snapshotOf(after(() -> new Sum(shared, stamp, bytesPerUnit), "add"));
+
+        assertThat(shared).hasValue(1);
+    }
+
+    @Test
+    void aTrialThatHasChangedAStoreOfAFixedSizeHalts() {
+        AtomicInteger shared = new AtomicInteger();
+
+        assertThatThrownBy(after(() -> new Sum(shared, Stamp.NONE, 0), "add")::cutSnapshot)
+                .hasMessageContainingAll("Sum share their data", "keep-a-singleton-store");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, u", "NONE, a-user-whose-name-is-longer-than-a-time", "TEXT, a-user-whose-name-is-longer-than-a-time"})
+    void aCatchUpBringsNoDeletedUserBack(Stamp stamp, String user) throws IOException {
+        Set<String> merged = new TreeSet<>();
+        Set<String> cleared = new TreeSet<>();
+
+        assertThatThrownBy(() -> caughtUp(() -> new Users(merged, false, stamp), user))
+                .hasMessageContainingAll("Users share their data", "keep-a-singleton-store");
+        assertThat(caughtUp(() -> new Users(cleared, true, stamp), user)).containsExactly("new");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSeededStateCatchesUp(Stamp stamp) throws IOException {
+        String seed = "admin".repeat(20);
+
+        assertThat(caughtUp(() -> new Users(new TreeSet<>(Set.of(seed)), false, stamp), "old"))
+                .containsExactly(seed, "new");
     }
 }

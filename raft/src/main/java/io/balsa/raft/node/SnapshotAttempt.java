@@ -7,9 +7,9 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -61,11 +61,18 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
 
     @Override
     public void runBetweenEntries(Action action) throws IOException {
-        FutureTask<Void> task = new FutureTask<>(() -> {
-            action.run();
-            return null;
+        CompletableFuture<Void> task = new CompletableFuture<>();
+        applier.execute(() -> {
+            // An unchecked exception halts the applier, before it serves another read.
+            try {
+                if (!task.isDone()) {
+                    action.run();
+                    task.complete(null);
+                }
+            } catch (IOException failure) {
+                task.completeExceptionally(failure);
+            }
         });
-        applier.execute(task);
         try {
             while (true) {
                 try {

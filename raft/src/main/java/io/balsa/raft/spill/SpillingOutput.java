@@ -115,7 +115,7 @@ public final class SpillingOutput extends OutputStream {
     }
 
     /** Drops the bytes that are in memory. */
-    void release() {
+    public void release() {
         share.release(permits);
         permits = 0;
         held = new HeldBytes();

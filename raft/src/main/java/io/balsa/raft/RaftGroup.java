@@ -565,8 +565,8 @@ public final class RaftGroup<M> implements AutoCloseable {
         /**
          * Like {@link #importStore}, for a state in memory: creates the {@link #dataDirectory} of a new group's first
          * member from a state that the application has loaded. Call it once, on one member, after all other settings
-         * and before {@link #start}; the other members then join. Never call it merely because the directory is empty:
-         * after a lost disk, that begins a second group.
+         * and before {@link #start}; the other members then join. It serves once all listed members have accepted it.
+         * If it lists only itself, never call this merely because the directory is empty: after a lost disk, that begins a second group.
          *
          * <p>It writes a snapshot on the calling thread, which {@link #start} restores. A {@link #state} is restored
          * into a new object, so keep no reference to a large one. The group's time begins at 0.

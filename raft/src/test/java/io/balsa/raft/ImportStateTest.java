@@ -12,6 +12,8 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
@@ -107,7 +109,17 @@ class ImportStateTest extends GroupFixture {
     }
 
     private RaftGroup.Builder<Void> member(String id) {
-        return members.builder(id, data)
+        return member(id, members.addTo(RaftGroup.builder(id)));
+    }
+
+    /** A member that lists only itself. */
+    private RaftGroup.Builder<Void> alone(String id) {
+        return member(id, RaftGroup.builder(id).member(id, members.addresses.get(id)));
+    }
+
+    private RaftGroup.Builder<Void> member(String id, RaftGroup.Builder<Void> builder) {
+        return builder.dataDirectory(data.resolve(id))
+                .options(Members::keepLeader)
                 .options(raft -> timing.apply(raft).handoverTimeout(Duration.ZERO))
                 .encryption(KEY);
     }
@@ -119,7 +131,11 @@ class ImportStateTest extends GroupFixture {
     }
 
     private RaftGroup<Words> imported(String id, String drink) {
-        RaftGroup.Builder<Words> builder = member(id).state(Words::new);
+        return imported(alone(id), drink);
+    }
+
+    private RaftGroup<Words> imported(RaftGroup.Builder<Void> member, String drink) {
+        RaftGroup.Builder<Words> builder = member.state(Words::new);
         builder.importState(loaded(drink));
         return start(builder);
     }
@@ -152,7 +168,7 @@ class ImportStateTest extends GroupFixture {
         Text singleton = new Text();
         String large = "tea ".repeat(50_000);
         singleton.text = large;
-        RaftGroup.Builder<Text> builder = member("n1").stateMachine(singleton);
+        RaftGroup.Builder<Text> builder = alone("n1").stateMachine(singleton);
         builder.importState(singleton);
         RaftGroup<Text> first = start(builder);
 
@@ -186,7 +202,7 @@ class ImportStateTest extends GroupFixture {
 
     @Test
     void aSecondImportChangesNothing() throws Exception {
-        RaftGroup.Builder<Words> builder = member("n1").state(Words::new);
+        RaftGroup.Builder<Words> builder = alone("n1").state(Words::new);
         builder.importState(loaded("tea"));
 
         assertThatThrownBy(() -> builder.importState(loaded("milk"))).hasMessageContaining("is not empty");
@@ -279,12 +295,64 @@ class ImportStateTest extends GroupFixture {
         first.close();
         StoreDirectory.delete(data.resolve("n1"));
 
-        RaftGroup<Words> again = imported("n1", "tea");
+        RaftGroup<Words> again = imported(member("n1"), "tea");
 
-        await(() -> again.status().exclusion().isPresent() && !again.isLeader());
+        await(() -> isRejected(again));
         assertThat(again.status().exclusion().orElseThrow().detail()).contains("not the one that they know");
         assertThatThrownBy(again.propose(Words.command("drink=rum"), Duration.ofMillis(200))::join)
                 .hasCauseInstanceOf(NotAppliedException.class);
         assertThat(get(Words.propose(second, "drink=water"))).asString(UTF_8).isEqualTo("milk");
+    }
+
+    private static boolean isRejected(RaftGroup<?> member) {
+        return member.status()
+                .exclusion()
+                .filter(why -> why.reason() == Exclusion.Reason.REFUSED)
+                .isPresent();
+    }
+
+    private static void assertServesNothing(RaftGroup<Words> importer) {
+        Duration brief = Duration.ofMillis(200);
+        assertThatThrownBy(importer.propose(Words.command("drink=rum"), brief)::join)
+                .hasCauseInstanceOf(NotAppliedException.class);
+        assertThatThrownBy(() -> importer.readShared(ReadConsistency.LOCAL, brief, state -> state.words.size()))
+                .isInstanceOf(NotAppliedException.class);
+    }
+
+    @Test
+    @Tag("slow")
+    void anImporterWaitsForAllListedMembersOnlyUntilItHasServed() throws Exception {
+        imported(member("n1"), "tea").close();
+        RaftGroup<Words> first = start(member("n1").state(Words::new));
+        start(member("n2").join().state(Words::new));
+
+        await(() -> first.status().exclusion().orElseThrow().detail().contains("waits for n3:"));
+        assertServesNothing(first);
+
+        start(member("n3").join().state(Words::new));
+        get(Words.propose(first, "drink=milk"));
+        closeAll();
+        assertThat(wordsOf(start(member("n1").state(Words::new)))).isEqualTo(Map.of("drink", "milk"));
+    }
+
+    @Test
+    @Tag("slow")
+    void anImportAfterALostDiskServesNothingWhileThePeersAreDown() throws Exception {
+        RaftGroup<Words> first = imported("n1", "tea");
+        RaftGroup<Words> second = add(first, member("n2").state(Words::new));
+        get(Words.propose(first, "drink=milk"));
+        second.awaitReady(TIMEOUT);
+        closeAll();
+        StoreDirectory.delete(data.resolve("n1"));
+
+        RaftGroup<Words> again = imported(member("n1"), "tea");
+        assertThatThrownBy(() -> again.awaitReady(Duration.ofMillis(200))).hasMessageContaining("waits for n2, n3");
+        assertServesNothing(again);
+
+        // A peer that knows nothing does not outweigh one that knows the lost directory.
+        start(member("n3").join().state(Words::new));
+        start(member("n2").join().state(Words::new));
+        await(() -> isRejected(again));
+        assertServesNothing(again);
     }
 }

@@ -197,9 +197,10 @@ class RestoreRulesTest {
         return keep(member("shop", id, IDS).start());
     }
 
+    /** It lists only itself, and so serves at once. */
     private RaftGroup<Store> imported(String id) throws IOException {
         make("shop", id, "data import --from", "db").succeeded();
-        return start(id);
+        return keep(member("shop", id, List.of(id)).start());
     }
 
     private RaftGroup<Store> joined(String id) {
@@ -275,7 +276,7 @@ class RestoreRulesTest {
     void anImportedStateInMemoryReachesBackupsAndAHostOfManyGroups() throws Exception {
         Memory loaded = new Memory();
         loaded.words = "tea";
-        RaftGroup.Builder<Memory> builder = member("import", "n2", IDS).state(Memory::new);
+        RaftGroup.Builder<Memory> builder = member("import", "n2", List.of("n2")).state(Memory::new);
         builder.importState(loaded);
 
         make("shop", "n1", "recover --yes --group=teas --from", "n2").succeeded();
@@ -317,6 +318,9 @@ class RestoreRulesTest {
                 .map(id -> member("shop", id, IDS).followMemberList())
                 .toList();
         builders.get(0).importStore(path("db"));
+        try (RaftGroup<Store> alone = member("shop", "n1", List.of("n1")).start()) {
+            alone.awaitReady(TestTimeouts.DEFAULT);
+        }
         RaftGroup<Store> first = keep(builders.get(0).start());
         RaftGroup<Store> second = keep(builders.get(1).start());
         Awaitility.await().until(() -> first.status().configuration().isVoter(second.id()));
@@ -337,7 +341,7 @@ class RestoreRulesTest {
                 .containsEntry("event", "imported");
 
         assertThatThrownBy(() -> start("n2")).hasMessageContaining("with a new cluster ID");
-        assertThat(add(keep(member("other", "n3", IDS).start()), "milk")).isEqualTo("tea milk");
+        assertThat(add(keep(member("other", "n3", List.of("n3")).start()), "milk")).isEqualTo("tea milk");
     }
 
     @Test
@@ -464,7 +468,8 @@ class RestoreRulesTest {
         RaftGroup<Store> first = imported("n1");
         joined("n2");
 
-        awaitExclusion(imported("n3")::status, "has another history");
+        make("shop", "n3", "data import --from", "db").succeeded();
+        awaitExclusion(start("n3")::status, "has another history");
 
         assertThat(add(first, "milk")).isEqualTo("tea milk");
         assertThat(balsa("member add n3 " + address("n3"), "n1").err()).contains("n3 has another history");

@@ -150,10 +150,10 @@ class CounterMachineTest {
         old.save(oldSnapshot);
 
         members.put(0, startFirst(true, oldSnapshot));
+        start(1, 2);
         assertThat(propose(0, "a tea")).isEqualTo("2");
         members.remove(0).close();
         members.put(0, startFirst(false, oldSnapshot));
-        start(1);
 
         assertThat(propose(1, "a tea")).as("a retry").isEqualTo("2");
         assertThat(teas(1)).isEqualTo(2);

@@ -3,7 +3,9 @@ package io.balsa.raft.node.membership;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Identification;
+import io.balsa.raft.port.Obstacle;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -137,10 +139,14 @@ public final class Founding {
                 + ": a new cluster begins when all nodes that"
                 + " found it have met once"
                 + missing.stream()
-                        .flatMap(peer -> identification.obstacle(peer).stream()
-                                .map(why -> "; can't connect to node " + peer + " at " + why.address() + ": "
-                                        + why.reason()))
+                        .map(peer -> obstacleTo(peer, identification.obstacle(peer)))
                         .collect(Collectors.joining());
+    }
+
+    /** Continues a message about a wait for a peer. */
+    static String obstacleTo(NodeId peer, Optional<Obstacle> obstacle) {
+        return obstacle.map(why -> "; can't connect to node " + peer + " at " + why.address() + ": " + why.reason())
+                .orElse("");
     }
 
     /** The founders that have not accepted this server yet. */

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Decides whether a server may take part in its group, and logs once why it may not. Thread-safe.
@@ -55,6 +56,8 @@ public final class MembershipWatch {
 
     private Optional<Exclusion> rivalry = Optional.empty();
     private boolean looksForRivals;
+    /** Describes the peers for which a server with imported data waits. Empty if there are none. */
+    private Optional<Supplier<String>> importWait = Optional.empty();
 
     private volatile boolean mustStartAgain;
     private volatile boolean barred;
@@ -145,6 +148,8 @@ public final class MembershipWatch {
             String waits = founding.orElseThrow().describe();
             return Optional.of(new Exclusion(
                     Exclusion.Reason.WAITING, formerMembers.isEmpty() ? waits : waits + ". " + formerMembers));
+        } else if (importWait.isPresent()) {
+            return Optional.of(new Exclusion(Exclusion.Reason.WAITING, importWait.get().get()));
         }
         return self.isOnNewDisk() && members.isEmpty() ? Optional.of(texts.withoutData()) : Optional.empty();
     }
@@ -172,7 +177,7 @@ public final class MembershipWatch {
 
     /** Whether a refusal counts although other servers accept this one. They may not know yet, or may have been removed too. */
     private boolean counts(NodeId peer, Refusal refusal) {
-        return !refusal.byStranger() && (!refusal.kind().isOfDirectory() || members.isMember(peer) || hasNoData());
+        return !refusal.byStranger() && (!refusal.kind().isOfDirectory() || members.isMember(peer) || hasNoData() || importWait.isPresent());
     }
 
     /**
@@ -216,6 +221,14 @@ public final class MembershipWatch {
         update(() -> {
             looksForRivals = isLooking;
             rivalry = found;
+            return false;
+        });
+    }
+
+    /** Bars the server while it waits for peers; see {@link Rivals#awaitAllPeers}. */
+    void setImportWait(Optional<Supplier<String>> description) {
+        update(() -> {
+            importWait = description;
             return false;
         });
     }
@@ -295,6 +308,7 @@ public final class MembershipWatch {
             }
             boolean now = leaves.isPresent()
                     || looksForRivals
+                    || importWait.isPresent()
                     || rivalry.isPresent()
                     || isWaiting()
                     || refusals.entrySet().stream()

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Keeps a server apart from its rivals: servers whose group has the same name and another history, as when one backup is restored on several
@@ -69,6 +70,9 @@ public final class Rivals implements Task {
     private final MembershipWatch membership;
     private final Set<NodeId> peers = new ConcurrentSkipListSet<>();
 
+    /** The listed peers that have not accepted an importer yet. It waits for them without a time limit. */
+    private final Set<NodeId> unmet = new ConcurrentSkipListSet<>();
+
     // Guarded by this.
     /** By name, since a rival whose data is discarded returns under another ID. */
     private final Set<String> rivals = new TreeSet<>();
@@ -78,8 +82,10 @@ public final class Rivals implements Task {
     /** When each rival was last heard, unless this server is the only voter. */
     private final Map<NodeId, Long> heardNanos = new TreeMap<>();
 
+    /** When the task started, or the last unmet peer accepted this server. */
+    private volatile long startNanos;
+
     // Used by the task.
-    private long startNanos;
     private long nextNanos;
 
     /** @param group empty unless the server is one of many groups of a host */
@@ -118,6 +124,28 @@ public final class Rivals implements Task {
         awaited.addAll(peers);
         publish();
         return true;
+    }
+
+    /**
+     * Also bars this server until every listed peer has accepted it, as in a bootstrap. A program that imports into any empty directory would
+     * otherwise begin a second group after a lost disk, while its peers are down. Call it after {@link #prepare}.
+     */
+    public synchronized void awaitAllPeers() {
+        unmet.addAll(peers);
+        if (!unmet.isEmpty()) {
+            membership.setImportWait(Optional.of(this::describeUnmet));
+        }
+    }
+
+    /** Takes no lock, since the membership calls it under its own. */
+    private String describeUnmet() {
+        return "node " + self + " has imported its data, and waits for "
+                + unmet.stream().map(NodeId::value).collect(Collectors.joining(", "))
+                + ": a new group begins once all listed members have accepted it, since they may have later data."
+                + " Start them, or list only this node"
+                + unmet.stream()
+                        .map(peer -> Founding.obstacleTo(peer, transport.obstacle(peer)))
+                        .collect(Collectors.joining());
     }
 
     private boolean isOnlyVoter(Observed own) {
@@ -172,6 +200,17 @@ public final class Rivals implements Task {
 
     public void connected(NodeId peer) {
         peers.add(peer);
+        if (unmet.contains(peer)) {
+            met(peer);
+        }
+    }
+
+    private synchronized void met(NodeId peer) {
+        startNanos = clock.nanoTime();
+        unmet.remove(peer);
+        if (unmet.isEmpty()) {
+            membership.setImportWait(Optional.empty());
+        }
     }
 
     /** Returns false for a report of another kind. */
@@ -258,7 +297,7 @@ public final class Rivals implements Task {
     public int doWork() {
         long now = clock.nanoTime();
         if (now - nextNanos >= 0 && isOnlyVoter(state.get())) {
-            peers.forEach(peer -> send(peer, true));
+            peers.stream().filter(peer -> !unmet.contains(peer)).forEach(peer -> send(peer, true));
             nextNanos = now + (keepsWaiting(now) ? RETRY_NANOS : PERIOD_NANOS);
         }
         return 0;
@@ -266,7 +305,7 @@ public final class Rivals implements Task {
 
     private synchronized boolean keepsWaiting(long nowNanos) {
         boolean isOver = nowNanos - startNanos >= MAX_WAIT_NANOS;
-        if (awaited.removeIf(peer -> isOver || transport.obstacle(peer).isPresent())) {
+        if (unmet.isEmpty() && awaited.removeIf(peer -> isOver || transport.obstacle(peer).isPresent())) {
             publish();
         }
         return !awaited.isEmpty();

@@ -101,6 +101,15 @@ public final class FormerLog {
         return beginsAt(snapshot) ? Optional.of(new FormerLog(snapshot).storeOwner) : Optional.empty();
     }
 
+    /** Whether the latest snapshot is the first of a group that began with imported data. Unlike a restored group, it has no former entry. */
+    public static boolean isImport(SnapshotStorage snapshots) {
+        try (BufferedInputStream snapshot = openLatest(snapshots)) {
+            return beginsAt(snapshot) && new FormerLog(snapshot).lastIndex == 0;
+        } catch (IOException e) {
+            throw new StorageException("the latest snapshot can't be read: " + e.getMessage(), e);
+        }
+    }
+
     /** The group that has written the store, if the latest snapshot is the first of a restored group. */
     public static Optional<String> storeOwner(SnapshotStorage markers) {
         if (markers.latest().isEmpty()) {

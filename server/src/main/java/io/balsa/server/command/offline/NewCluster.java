@@ -207,7 +207,11 @@ final class NewCluster {
         }
         SnapshotMetadata first = beginning(store.last());
         create(first, definitionOf(store), snapshot -> store.seed(directory(), first, snapshot));
-        output.print(json("imported").with("from", source.toString()), linesOfGroup("a copy of " + source));
+        List<String> lines = new ArrayList<>(linesOfGroup("a copy of " + source));
+        if (group.isEmpty()) {
+            lines.add("Node " + config.nodeId() + " serves once all members that the application lists have started.");
+        }
+        output.print(json("imported").with("from", source.toString()), lines);
     }
 
     private SnapshotMetadata beginning(SnapshotMetadata last) {

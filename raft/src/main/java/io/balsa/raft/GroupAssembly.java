@@ -7,6 +7,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
+import io.balsa.raft.hosted.CloseBudget;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.node.RaftNode;
@@ -119,8 +120,9 @@ final class GroupAssembly<M> {
         calls.end(reason);
     }
 
-    /** See {@link LeaderListeners#beginToClose}. */
+    /** Notes that the whole host closes; see {@link LeaderListeners#beginToClose}. */
     void beginToClose() {
+        machine.closeWithin(port.closeBudget());
         leaders.beginToClose();
     }
 
@@ -204,7 +206,10 @@ final class GroupAssembly<M> {
                 peers.versions(),
                 timeout -> verifier.verify(timeout, port.executor()),
                 description.requestTimeout,
-                close);
+                () -> {
+                    machine.closeWithin(new CloseBudget());
+                    close.run();
+                });
     }
 
     private Optional<ConcurrentReads<M>> concurrentReads(RaftOptions options) {

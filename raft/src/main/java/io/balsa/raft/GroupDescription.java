@@ -246,6 +246,15 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     }
 
     /**
+     * Takes no snapshot when a member closes, so its next start replays all commands since the latest regular one. By default, a state in memory
+     * that has changed is saved then, within 10 s for all groups of a host, so that a new build does not apply those commands again.
+     */
+    public B withoutSnapshotOnClose() {
+        settings.snapshotsOnClose = false;
+        return self();
+    }
+
+    /**
      * Declares the version of the application, for {@link RaftGroup#lowestApplicationVersion}. Raise it when the state learns a new command.
      *
      * @param version at least 0, which is the default

@@ -6,6 +6,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.hosted.BatchService;
+import io.balsa.raft.hosted.CloseBudget;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.hosted.SnapshotTarget;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The application's state as its node sees it: its sessions, and who is told of its progress and its failures. */
 final class GroupMachine implements HostedMachine, Divergence.Source {
@@ -50,6 +52,17 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     /** Whether the state has the next snapshot already; see {@link Replica#isLoaded}. */
     private boolean isLoaded;
+
+    /** Set once the application closes this member. It stays empty for a replica that is moved, replaced or deleted. */
+    private volatile Optional<CloseBudget> closeBudget = Optional.empty();
+
+    private volatile boolean cutsLast;
+
+    /** The last entry with a command for the state in memory. Written by the applier. */
+    private volatile long commandIndex;
+
+    /** The last entry that was applied to it. Used by the applier. */
+    private long appliedIndex;
 
     /** Set by {@link #open}. */
     private SnapshotStorage storage;
@@ -142,7 +155,29 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     }
 
     @Override
+    public boolean snapshotsOnClose() {
+        return description.settings.snapshotsOnClose && !isOnDisk() && description.settings.dataDirectory().isPresent();
+    }
+
+    /** Notes that the application closes this member. */
+    void closeWithin(CloseBudget budget) {
+        closeBudget = Optional.of(budget);
+    }
+
+    @Override
+    public Optional<CloseBudget> beginLastSnapshot(long snapshotIndex) {
+        // A replay may still correct a state that has diverged.
+        Optional<CloseBudget> budget = closeBudget.filter(
+                any -> snapshotsOnClose() && commandIndex > snapshotIndex && divergence().isEmpty());
+        if (budget.isPresent()) {
+            cutsLast = true;
+        }
+        return budget;
+    }
+
+    @Override
     public void restored(SnapshotMetadata snapshot) {
+        appliedIndex = snapshot.index();
         disk.ifPresent(store -> store.restored(snapshot));
     }
 
@@ -227,6 +262,10 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
         GroupSessions.Step step = sessions.take(entry);
         byte[] response = sessions.respond(step, execute(step.entry(), SessionCommand.isIn(entry.payload())));
         verified.applied(entry);
+        appliedIndex = entry.index();
+        if (step.entry().type() == EntryType.COMMAND) {
+            commandIndex = appliedIndex;
+        }
         return response;
     }
 
@@ -287,7 +326,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     public Snapshot cutSnapshot() {
         return disk.isPresent()
                 ? machine.cutSnapshot()
-                : new WithSessions(new ByteArrayInputStream(sessions.toBytes()), machine.cutSnapshot());
+                : new WithSessions(new ByteArrayInputStream(sessions.toBytes()), cut(machine::cutSnapshot));
     }
 
     @Override
@@ -300,7 +339,11 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             unwritten.transferTo(target.output());
             return target.output();
         };
-        return new WithSessions(unwritten, state.cutSnapshot(afterSessions, target));
+        return new WithSessions(unwritten, cut(() -> state.cutSnapshot(afterSessions, target)));
+    }
+
+    private Snapshot cut(Supplier<Snapshot> cut) {
+        return cutsLast ? LastSnapshot.cut(appliedIndex, cut) : cut.get();
     }
 
     /** @param sessions exhausted if the cut has written them */

@@ -9,6 +9,7 @@ import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.hosted.CloseBudget;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.client.NettyRaftService;
@@ -44,6 +45,7 @@ import java.util.function.Consumer;
  * @param answers completes the futures of calls
  * @param batchesAnswers whether that executor may get the results of many reads as one task
  * @param states calls the states of the groups
+ * @param closeBudget for the snapshots of all groups when their host closes
  * @param monitor which the owner of the connections starts and closes
  */
 record GroupPort(
@@ -58,6 +60,7 @@ record GroupPort(
         boolean batchesAnswers,
         Timer timer,
         StateThreads states,
+        CloseBudget closeBudget,
         HostMonitor monitor) {
     private static final FullHeap.Message CHECK_FAILED = new FullHeap.Message(
             Log.of(GroupPort.class), "a check of the groups at {} failed, and runs again in a second");
@@ -99,6 +102,7 @@ record GroupPort(
                 description.batchesAnswers(),
                 parts.keep("timer", timer),
                 parts.keep("state threads", new StateThreads(description.id, timer)),
+                new CloseBudget(),
                 new HostMonitor(
                         identity.nodeId(),
                         description.settings.dataDirectory(),

@@ -428,7 +428,8 @@ public final class RaftGroup<M> implements AutoCloseable {
 
     /**
      * Stops this member. It first waits for {@link LeadershipListener#stopped} and then for its commands in flight, each for at most the request
-     * timeout. Then a leader transfers its leadership. Other calls fail, and their exceptions say what is known about them. Closing twice does nothing.
+     * timeout. Then a leader transfers its leadership, and a state in memory that has changed gets up to 10 s for a snapshot.
+     * Other calls fail, and their exceptions say what is known about them. Closing twice does nothing.
      *
      * <p>No call to the state begins after this method has returned. It waits up to 30 s for one that is running, also on an interrupted thread.
      * A function of {@link #readShared} that outlasts the wait, or that calls this method itself, keeps the storage

@@ -28,7 +28,7 @@ public interface ReplicatedState {
      * <p>An exception halts the node, because its copy may be changed in part. The command is the same on every member,
      * so it halts all of them. For a command that can't be carried out, return a result that says so.
      *
-     * <p>A restart replays the log. So a later build must give each command the same meaning, and effects outside the state repeat.
+     * <p>A restart after a crash replays the log. So a later build must give each command the same meaning, and effects outside the state repeat.
      *
      * @param command the bytes that were passed to {@link RaftGroup#propose}
      * @return the result for the caller of {@code propose}; null counts as empty
@@ -36,7 +36,7 @@ public interface ReplicatedState {
     byte[] apply(byte[] command);
 
     /**
-     * Writes the whole state as a snapshot, and must not change it. Each member calls this from time to time.
+     * Writes the whole state as a snapshot, and must not change it. Each member calls this from time to time, and when it closes.
      * It can then delete old commands from
      * the log, and a new member need not apply them all.
      *

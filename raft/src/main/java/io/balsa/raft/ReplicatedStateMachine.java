@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 public final class ReplicatedStateMachine<M extends ReplicatedState> implements StateMachine {
     private static final int FORMAT = 1;
     private static final byte[] EMPTY = new byte[0];
-    private static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
+    static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
     private final TrialRestore trial = new TrialRestore(this);
     private final Supplier<? extends M> newState;
@@ -179,7 +179,7 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         };
     }
 
-    private static IOException notWritten(Throwable failure) {
+    static IOException notWritten(Throwable failure) {
         return new IOException("the state could not be written: " + failure, failure);
     }
 

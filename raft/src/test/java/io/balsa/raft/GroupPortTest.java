@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupPortTest {
     private static Loop.Alarms batchAlarms(Executor answers, Timer timer) {
-        return new GroupPort("n1:7101", null, null, null, null, null, null, answers, true, timer, null, null)
+        return new GroupPort("n1:7101", null, null, null, null, null, null, answers, true, timer, null, null, null)
                 .batchAlarms()
                 .orElseThrow();
     }
@@ -47,7 +47,7 @@ class GroupPortTest {
     void aCheckRunsEachSecondEvenAfterItHasFailed() {
         FakeTimer timer = new FakeTimer();
         AtomicInteger runs = new AtomicInteger();
-        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null).eachSecond(() -> {
+        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null, null).eachSecond(() -> {
             if (runs.incrementAndGet() == 1) {
                 throw new OutOfMemoryError("simulated");
             }

@@ -112,6 +112,8 @@ class StateKindsTest extends GroupFixture {
         "REPLICATED_STATE, DISK_STATE,       LOG",
         "REPLICATED_STATE, DISK_STATE,       SNAPSHOT",
         "REPLICATED_STATE, STATE_MACHINE,    LOG",
+        "REPLICATED_STATE, STATE_MACHINE,    SNAPSHOT",
+        "STATE_MACHINE,    REPLICATED_STATE, SNAPSHOT",
         "STATE_MACHINE,    DISK_STATE,       LOG",
         "STATE_MACHINE,    DISK_STATE,       SNAPSHOT",
         "STATE_MACHINE,    REPLICATED_STATE, LOG",
@@ -134,10 +136,8 @@ class StateKindsTest extends GroupFixture {
     @CsvSource({
         "REPLICATED_STATE, DISK_STATE,       COMPACTED, true,  a ReplicatedState",
         "REPLICATED_STATE, DISK_STATE,       COMPACTED, false, a state in memory",
-        "REPLICATED_STATE, STATE_MACHINE,    SNAPSHOT,  true,  a ReplicatedState",
         "REPLICATED_STATE, STATE_MACHINE,    COMPACTED, true,  a ReplicatedState",
         "STATE_MACHINE,    DISK_STATE,       COMPACTED, true,  a StateMachine",
-        "STATE_MACHINE,    REPLICATED_STATE, SNAPSHOT,  true,  a StateMachine",
         "STATE_MACHINE,    REPLICATED_STATE, COMPACTED, true,  a StateMachine",
         "DISK_STATE,       REPLICATED_STATE, SNAPSHOT,  true,  a DiskState",
         "DISK_STATE,       REPLICATED_STATE, COMPACTED, false, a DiskState",
@@ -180,10 +180,10 @@ class StateKindsTest extends GroupFixture {
     }
 
     @Test
-    void aStoreIsRolledBackOnlyToTheKindThatWroteTheSnapshot() throws Exception {
+    void aStoreWithoutASnapshotIsFollowedByAnyKind() throws Exception {
         write(STATE_MACHINE);
         assertWhole(DISK_STATE);
-        assertThatThrownBy(() -> start(REPLICATED_STATE)).hasMessageContaining("that of a StateMachine");
+        assertWhole(REPLICATED_STATE);
         assertWhole(STATE_MACHINE);
     }
 
@@ -213,9 +213,14 @@ class StateKindsTest extends GroupFixture {
         try (RaftGroup<Words> group = host.start("teas", Words::new)) {
             fill(group);
         }
-        assertThatThrownBy(() -> host.startMachine("teas", new Lines()))
-                .hasMessageContaining("that of a ReplicatedState");
-        assertWhole(host.startOnDisk("teas", WordStore::new));
+        try (RaftGroup<?> group = host.startMachine("teas", new Lines())) {
+            assertWhole(group);
+        }
+        try (RaftGroup<?> group = host.startOnDisk("teas", WordStore::new)) {
+            assertWhole(group);
+            get(group.snapshotNow());
+        }
+        assertThatThrownBy(() -> host.start("teas", Words::new)).hasMessageContaining("that of a DiskState");
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import java.util.List;
+import java.util.Optional;
 
 /** A state machine that runs an application's code, which may be slow, block or throw. */
 public interface HostedMachine extends StateMachine {
@@ -50,6 +51,21 @@ public interface HostedMachine extends StateMachine {
     /** What the node calls instead of {@link #cutSnapshot()}. */
     default Snapshot cutSnapshot(SnapshotTarget target) {
         return cutSnapshot();
+    }
+
+    /** Whether an orderly close may take a snapshot, which deletes no log. */
+    default boolean snapshotsOnClose() {
+        return false;
+    }
+
+    /**
+     * Called when the node closes, after it has transferred its leadership. No failure of a later snapshot may halt the node.
+     *
+     * @param snapshotIndex that of the latest snapshot
+     * @return empty if this close takes no snapshot
+     */
+    default Optional<CloseBudget> beginLastSnapshot(long snapshotIndex) {
+        return Optional.empty();
     }
 
     /** Called after {@link #restore}, with the snapshot that it has read. */

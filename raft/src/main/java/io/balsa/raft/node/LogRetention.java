@@ -37,6 +37,10 @@ final class LogRetention {
     /** The host has no space for the entries below this index, even if a follower lacks them. */
     private volatile long trimmedBelow;
 
+    // The part of the log that the restored snapshot could have deleted. Zero once there is a later snapshot.
+    private volatile long uncompactedBytes;
+    private volatile long uncompactedEntries;
+
     LogRetention(CompactionPolicy policy, LogStorage log, SnapshotStorage snapshots) {
         this.policy = policy;
         this.log = log;
@@ -49,7 +53,21 @@ final class LogRetention {
         snapshots.latest().ifPresent(this::note);
     }
 
+    /**
+     * Counts the log before the latest snapshot toward the next one. A snapshot on close deletes none of it, so a member that restarts often
+     * would otherwise never compact its log.
+     */
+    void countUncompacted() {
+        long firstToKeep = firstIndexToKeep(snapshotIndex);
+        if (firstToKeep > log.firstIndex()) {
+            uncompactedEntries = firstToKeep - log.firstIndex();
+            uncompactedBytes = log.sizeInBytes(log.firstIndex(), firstToKeep - 1);
+        }
+    }
+
     private void note(SnapshotDescription latest) {
+        uncompactedBytes = 0;
+        uncompactedEntries = 0;
         snapshot = latest.metadata();
         snapshotBytes = latest.sizeBytes();
         snapshotIndex = latest.metadata().index();
@@ -62,7 +80,7 @@ final class LogRetention {
 
     /** Whether the policy demands a snapshot, by the bytes and entries that were applied since the last one. */
     boolean isDue(long bytes, long entries) {
-        return policy.isDue(bytes, entries, snapshotBytes);
+        return policy.isDue(bytes + uncompactedBytes, entries + uncompactedEntries, snapshotBytes);
     }
 
     /** Whether the log costs more than a snapshot, and a snapshot would delete much of it. */

@@ -106,6 +106,9 @@ final class NodeMachinery {
                         node.clock,
                         slot,
                         reports)));
+        if (hosted != null && hosted.snapshotsOnClose()) {
+            snapshotWriter.ifPresent(writer -> writer.retention().countUncompacted());
+        }
         Optional<SnapshotTransfer> transfer = node.snapshots.map(storage -> tasks.add(
                 slot("transfer", TaskKind.BULK),
                 slot -> new SnapshotTransfer(

@@ -542,6 +542,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
         if (leads && !description.options.handoverTimeout().isZero()) {
             Handover.run(id, this, description.clock, description.options.handoverTimeout());
         }
+        if (life.isRunning()) {
+            SnapshotOnClose.run(description, machinery);
+        }
         synchronized (closing) {
             if (closed) {
                 return;

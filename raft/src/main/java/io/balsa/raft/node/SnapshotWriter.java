@@ -50,6 +50,9 @@ final class SnapshotWriter implements Task {
     private volatile boolean stopping;
     private volatile boolean isClosed;
 
+    /** Whether the node is about to close. Snapshots then delete no log, and their caller reports a failure. */
+    private volatile boolean isLast;
+
     /** A snapshot that need not be finished. */
     private volatile SnapshotMetadata cancelled;
 
@@ -87,6 +90,12 @@ final class SnapshotWriter implements Task {
         CompletableFuture<Long> done = requests.add(minIndex);
         settleRequests();
         return done;
+    }
+
+    /** Like {@link #request}, for a node that closes. */
+    CompletableFuture<Long> requestLast(long minIndex) {
+        isLast = true;
+        return request(minIndex);
     }
 
     /** Deletes most of the log, after a snapshot unless the latest one is current. From any thread. */
@@ -147,7 +156,7 @@ final class SnapshotWriter implements Task {
 
     /** Completes "node n1 …" if the last attempt failed. */
     Optional<String> failure() {
-        return failed && !stopping
+        return failed && !stopping && !isLast
                 ? Optional.of("can't write a snapshot, so its log grows and its backups fail: "
                         + Objects.requireNonNullElseGet(lastFailure.getMessage(), lastFailure::toString)
                         + "; remove that cause, and it retries with a later command")
@@ -225,7 +234,8 @@ final class SnapshotWriter implements Task {
         }
         failed = false;
         retention.snapshotChanged();
-        reports.add(new Input.SnapshotTaken(metadata, retention.firstIndexToKeep(metadata.index()), isEarly));
+        long firstToKeep = isLast ? 1 : retention.firstIndexToKeep(metadata.index());
+        reports.add(new Input.SnapshotTaken(metadata, firstToKeep, isEarly));
         storage.deleteOlder();
     }
 
@@ -234,7 +244,7 @@ final class SnapshotWriter implements Task {
     }
 
     private void rest(SnapshotMetadata metadata, Exception failure) {
-        if (!failed && !stopping) {
+        if (!failed && !stopping && !isLast) {
             logger.warn(
                     "no snapshot at index {} could be written, trying again later; the log grows meanwhile",
                     metadata.index(),

@@ -22,6 +22,11 @@ public final class HeldSnapshot implements StateMachine.Snapshot {
         return index;
     }
 
+    /** Whether the state is so small that {@link #writeTo} certainly writes all of it. */
+    public boolean isSmall() {
+        return bytes.small().isPresent();
+    }
+
     @Override
     public void writeTo(OutputStream output) throws IOException {
         if (failure != null) {

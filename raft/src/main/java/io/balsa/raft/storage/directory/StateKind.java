@@ -9,6 +9,7 @@ import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.storage.files.DurableFiles;
 import io.balsa.raft.storage.files.LinesFile;
 import io.balsa.raft.storage.files.Syncer;
+import io.balsa.raft.storage.snapshot.FileSnapshotStorage;
 import io.balsa.raft.storage.snapshot.FormerLog;
 import io.balsa.raft.storage.store.CheckpointStorage;
 import java.io.BufferedInputStream;
@@ -44,9 +45,9 @@ public enum StateKind {
     }
 
     /**
-     * Checks that this kind gets the whole state from a directory. Changes nothing.
+     * Checks that this kind gets the whole state from a directory. If it can't read the snapshots, and the log replaces them, they are deleted.
      *
-     * @throws StorageException if it does not
+     * @throws StorageException if it does not; nothing is changed then
      */
     public void check(Path directory, LogStorage log, SnapshotStorage snapshots) {
         List<StateKind> recorded = recordedIn(directory);
@@ -74,7 +75,10 @@ public enum StateKind {
                             || (this == REPLICATED_STATE
                                     && isOfReplicatedState(
                                             snapshot, latest.get().metadata()));
-            if (!isOfStore && !follows) {
+            if (isOfStore || follows) {
+                return;
+            }
+            if (!covers(log, latest.get())) {
                 String kind = writer.map(ran -> ran.text).orElse("a state in memory");
                 throw rejection(data, kind, directory, this == DISK_STATE ? "" : unlessCompatible(directory));
             }
@@ -83,11 +87,15 @@ public enum StateKind {
             if (former.isPresent()) {
                 throw rejection("the snapshot", former.get().text, directory, "");
             }
+            return;
         }
+        // Every data directory keeps its snapshots in files.
+        ((FileSnapshotStorage) snapshots).deleteAll();
     }
 
     private static boolean covers(LogStorage log, SnapshotDescription snapshot) {
-        return log.firstIndex() == 1 && log.lastIndex() >= snapshot.metadata().index();
+        SnapshotMetadata last = snapshot.metadata();
+        return log.firstIndex() == 1 && log.lastIndex() >= last.index() && log.termAt(last.index()) == last.term();
     }
 
     /** A {@code StateMachine} may wrap a {@code ReplicatedStateMachine}, whose snapshots begin with their format, index and time. */

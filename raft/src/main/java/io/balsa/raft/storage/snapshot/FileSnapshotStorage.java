@@ -336,6 +336,19 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
         onDeleted.run();
     }
 
+    /** Deletes all snapshots durably, before the node starts. Its log must have every entry. */
+    public synchronized void deleteAll() {
+        try {
+            for (Stored stored : snapshots.values()) {
+                Files.deleteIfExists(stored.file);
+            }
+            syncer.forceDirectory(directory);
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("delete the snapshots in", directory, e);
+        }
+        snapshots.clear();
+    }
+
     private boolean isDeleted(Stored older) {
         try {
             Files.deleteIfExists(older.file);

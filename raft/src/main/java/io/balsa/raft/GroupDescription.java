@@ -246,8 +246,9 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     }
 
     /**
-     * Takes no snapshot when a member closes, so its next start replays all commands since the latest regular one. By default, a state in memory
-     * that has changed is saved then, within 10 s for all groups of a host, so that a new build does not apply those commands again.
+     * Takes no snapshot when a member closes, so its next start replays all commands since the latest regular one. By
+     * default, a state in memory that has changed is saved then, within 10 s for all groups of a host, so that a new
+     * build does not apply those commands again.
      */
     public B withoutSnapshotOnClose() {
         settings.snapshotsOnClose = false;

@@ -155,8 +155,15 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     }
 
     @Override
+    public boolean isImported() {
+        return FormerLog.isImport(storage);
+    }
+
+    @Override
     public boolean snapshotsOnClose() {
-        return description.settings.snapshotsOnClose && !isOnDisk() && description.settings.dataDirectory().isPresent();
+        return description.settings.snapshotsOnClose
+                && !isOnDisk()
+                && description.settings.dataDirectory().isPresent();
     }
 
     /** Notes that the application closes this member. */
@@ -167,8 +174,9 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     @Override
     public Optional<CloseBudget> beginLastSnapshot(long snapshotIndex) {
         // A replay may still correct a state that has diverged.
-        Optional<CloseBudget> budget = closeBudget.filter(
-                any -> snapshotsOnClose() && commandIndex > snapshotIndex && divergence().isEmpty());
+        Optional<CloseBudget> budget = closeBudget.filter(any -> snapshotsOnClose()
+                && commandIndex > snapshotIndex
+                && divergence().isEmpty());
         if (budget.isPresent()) {
             cutsLast = true;
         }

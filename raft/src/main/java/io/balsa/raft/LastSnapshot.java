@@ -11,8 +11,8 @@ import java.io.OutputStream;
 import java.util.function.Supplier;
 
 /**
- * The snapshot of a member that closes. An application that has never needed one may have stubs for it. So whatever these throw only fails this
- * snapshot, and so does an empty one.
+ * The snapshot of a member that closes. An application that has never needed one may have stubs for it. So whatever
+ * these throw only fails this snapshot, and so does an empty one.
  */
 final class LastSnapshot implements Snapshot {
     private final Snapshot state;

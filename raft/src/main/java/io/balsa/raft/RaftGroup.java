@@ -428,8 +428,8 @@ public final class RaftGroup<M> implements AutoCloseable {
 
     /**
      * Stops this member. It first waits for {@link LeadershipListener#stopped} and then for its commands in flight, each for at most the request
-     * timeout. Then a leader transfers its leadership, and a state in memory that has changed gets up to 10 s for a snapshot.
-     * Other calls fail, and their exceptions say what is known about them. Closing twice does nothing.
+     * timeout. Then a leader transfers its leadership, and a state in memory that has changed gets up to 10 s for a
+     * snapshot. Other calls fail, and their exceptions say what is known about them. Closing twice does nothing.
      *
      * <p>No call to the state begins after this method has returned. It waits up to 30 s for one that is running, also on an interrupted thread.
      * A function of {@link #readShared} that outlasts the wait, or that calls this method itself, keeps the storage
@@ -567,7 +567,8 @@ public final class RaftGroup<M> implements AutoCloseable {
          * Like {@link #importStore}, for a state in memory: creates the {@link #dataDirectory} of a new group's first
          * member from a state that the application has loaded. Call it once, on one member, after all other settings
          * and before {@link #start}; the other members then join. It serves once all listed members have accepted it.
-         * If it lists only itself, never call this merely because the directory is empty: after a lost disk, that begins a second group.
+         * If it lists only itself, never call this merely because the directory is empty: after a lost disk, that
+         * begins a second group.
          *
          * <p>It writes a snapshot on the calling thread, which {@link #start} restores. A {@link #state} is restored
          * into a new object, so keep no reference to a large one. The group's time begins at 0.

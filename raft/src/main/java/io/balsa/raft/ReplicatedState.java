@@ -15,7 +15,8 @@ import java.io.IOException;
  *
  * <p>A new object must be empty. A member creates one when it starts, for each snapshot that it restores, and for a trial of
  * {@link #readState}. These objects must not share anything that changes, such as an injected store.
- * A member halts if it can prove that they do, and that this corrupts its state. For such a store, implement {@link StateMachine} instead.
+ * A member halts if it can prove that they do, and that this corrupts its state. For such a store, implement {@link
+ * StateMachine} instead.
  */
 public interface ReplicatedState {
     /**
@@ -28,7 +29,8 @@ public interface ReplicatedState {
      * <p>An exception halts the node, because its copy may be changed in part. The command is the same on every member,
      * so it halts all of them. For a command that can't be carried out, return a result that says so.
      *
-     * <p>A restart after a crash replays the log. So a later build must give each command the same meaning, and effects outside the state repeat.
+     * <p>A restart after a crash replays the log. So a later build must give each command the same meaning, and effects
+     * outside the state repeat.
      *
      * @param command the bytes that were passed to {@link RaftGroup#propose}
      * @return the result for the caller of {@code propose}; null counts as empty
@@ -36,9 +38,8 @@ public interface ReplicatedState {
     byte[] apply(byte[] command);
 
     /**
-     * Writes the whole state as a snapshot, and must not change it. Each member calls this from time to time, and when it closes.
-     * It can then delete old commands from
-     * the log, and a new member need not apply them all.
+     * Writes the whole state as a snapshot, and must not change it. Each member calls this from time to time, and when
+     * it closes. It can then delete old commands from the log, and a new member need not apply them all.
      *
      * <p>Everything that this method writes is in the snapshot; there is no buffer to flush. Write the number of parts
      * before the parts, so that {@link #readState} knows how many to read. {@link DataOutput#writeUTF} accepts at most

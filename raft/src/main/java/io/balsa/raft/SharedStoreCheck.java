@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a supplier that wraps one store in each new state, by what the objects write. Sharing alone does no harm if {@code readState} clears
- * the store. A correct state may begin with seed data, and may write the time, so neither counts as proof.
+ * Detects a supplier that wraps one store in each new state, by what the objects write. Sharing alone does no harm if
+ * {@code readState} clears the store. A correct state may begin with seed data, and may write the time, so neither
+ * counts as proof.
  */
 final class SharedStoreCheck {
     static final String REMEDY = "Let the supplier of the state create a new, empty store at each call."
@@ -99,15 +100,20 @@ final class SharedStoreCheck {
         initial = Written.by(first).filter(Written::isSmall);
     }
 
-    /** Whether a new object writes more than the first one did. A few bytes count only if the live object writes the same. */
+    /**
+     * Whether a new object writes more than the first one did. A few bytes count only if the live object writes the
+     * same.
+     */
     boolean hasData(ReplicatedState fresh, ReplicatedState live) {
         return initial.flatMap(empty -> Written.by(fresh)
-                        .filter(now -> now.exceeds(empty) || (now.size() > empty.size() && now.staysIn(live, TICK_NANOS))))
+                        .filter(now ->
+                                now.exceeds(empty) || (now.size() > empty.size() && now.staysIn(live, TICK_NANOS))))
                 .isPresent();
     }
 
     /**
-     * Reads the initial state into an object that {@link #hasData}. That may clear the live state, so it is only for one that is being replaced.
+     * Reads the initial state into an object that {@link #hasData}. That may clear the live state, so it is only for
+     * one that is being replaced.
      *
      * @throws SharedStoreException if the data stays, and so would be mixed with that of a snapshot
      */
@@ -124,8 +130,8 @@ final class SharedStoreCheck {
     }
 
     /**
-     * Runs a trial, and runs it again if the live state has changed meanwhile. A clock that ticks in both runs also ticks in a pause of their
-     * length, which tells it from a shared store.
+     * Runs a trial, and runs it again if the live state has changed meanwhile. A clock that ticks in both runs also
+     * ticks in a pause of their length, which tells it from a shared store.
      *
      * @throws SharedStoreException if both runs have changed the live state
      */

@@ -11,8 +11,8 @@ import java.io.IOException;
  * Reads the first small snapshot after a start into a new object, before the commands that it covers are deleted from the log.
  *
  * <p>Against the contract, that object may share its data with the live one. So a trial runs only between two entries, and reads only the current
- * state: it then overwrites the data with the same values. An object that already has data gets none, since {@code readState} may append.
- * Large states get none, since the objects take several times the memory of their bytes.
+ * state: it then overwrites the data with the same values. An object that already has data gets none, since {@code
+ * readState} may append. Large states get none, since the objects take several times the memory of their bytes.
  */
 final class TrialRestore {
     private final Log logger = Log.ofReplica(TrialRestore.class);
@@ -68,8 +68,8 @@ final class TrialRestore {
             } else if (!hasWarned) {
                 hasWarned = true;
                 logger.warn(
-                        "a new {} already has the data of the live one. Unless its readState clears that, this member halts when it must"
-                                + " install a snapshot. {}",
+                        "a new {} already has the data of the live one. Unless its readState clears that,"
+                                + " this member halts when it must install a snapshot. {}",
                         other.getClass().getName(),
                         SharedStoreCheck.REMEDY);
             }

@@ -47,11 +47,12 @@ class GroupPortTest {
     void aCheckRunsEachSecondEvenAfterItHasFailed() {
         FakeTimer timer = new FakeTimer();
         AtomicInteger runs = new AtomicInteger();
-        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null, null).eachSecond(() -> {
-            if (runs.incrementAndGet() == 1) {
-                throw new OutOfMemoryError("simulated");
-            }
-        });
+        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null, null)
+                .eachSecond(() -> {
+                    if (runs.incrementAndGet() == 1) {
+                        throw new OutOfMemoryError("simulated");
+                    }
+                });
         timer.advance(3_000);
         assertThat(runs).hasValue(3);
     }

@@ -29,7 +29,7 @@ class SnapshotOnCloseTest extends GroupFixture {
     private volatile boolean writesNothing;
 
     /** Adds the amounts up to a limit, and fails on a negative one. */
-    private class Paid implements ReplicatedState {
+    class Paid implements ReplicatedState {
         final int limit;
         long sum;
 

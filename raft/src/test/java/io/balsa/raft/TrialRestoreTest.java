@@ -157,7 +157,11 @@ class TrialRestoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, u", "NONE, a-user-whose-name-is-longer-than-a-time", "TEXT, a-user-whose-name-is-longer-than-a-time"})
+    @CsvSource({
+        "NONE, u",
+        "NONE, a-user-whose-name-is-longer-than-a-time",
+        "TEXT, a-user-whose-name-is-longer-than-a-time"
+    })
     void aCatchUpBringsNoDeletedUserBack(Stamp stamp, String user) throws IOException {
         Set<String> merged = new TreeSet<>();
         Set<String> cleared = new TreeSet<>();

@@ -276,7 +276,8 @@ class RestoreRulesTest {
     void anImportedStateInMemoryReachesBackupsAndAHostOfManyGroups() throws Exception {
         Memory loaded = new Memory();
         loaded.words = "tea";
-        RaftGroup.Builder<Memory> builder = member("import", "n2", List.of("n2")).state(Memory::new);
+        RaftGroup.Builder<Memory> builder =
+                member("import", "n2", List.of("n2")).state(Memory::new);
         builder.importState(loaded);
 
         make("shop", "n1", "recover --yes --group=teas --from", "n2").succeeded();
@@ -341,7 +342,8 @@ class RestoreRulesTest {
                 .containsEntry("event", "imported");
 
         assertThatThrownBy(() -> start("n2")).hasMessageContaining("with a new cluster ID");
-        assertThat(add(keep(member("other", "n3", List.of("n3")).start()), "milk")).isEqualTo("tea milk");
+        assertThat(add(keep(member("other", "n3", List.of("n3")).start()), "milk"))
+                .isEqualTo("tea milk");
     }
 
     @Test

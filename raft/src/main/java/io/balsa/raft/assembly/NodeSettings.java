@@ -51,6 +51,7 @@ public final class NodeSettings {
     public UnaryOperator<RuntimeException> withRemedy = UnaryOperator.identity();
     /** Whether the thread of the node may run continuations of the application. */
     public boolean quickContinuations;
+
     public boolean snapshotsOnClose = true;
 
     private final Map<NodeId, String> members = new TreeMap<>();

@@ -3,7 +3,10 @@ package io.balsa.raft.hosted;
 import io.balsa.raft.port.SystemClock;
 import java.time.Duration;
 
-/** How long the groups that close together may wait for their last snapshots. It runs from the first of these. Thread-safe. */
+/**
+ * How long the groups that close together may wait for their last snapshots. It runs from the first of these.
+ * Thread-safe.
+ */
 public final class CloseBudget {
     /** A third of the 30 s after which Kubernetes kills a process by default. */
     public static final Duration LIMIT = Duration.ofSeconds(10);

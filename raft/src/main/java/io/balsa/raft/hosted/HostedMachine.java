@@ -53,13 +53,19 @@ public interface HostedMachine extends StateMachine {
         return cutSnapshot();
     }
 
+    /** Whether the snapshot that the node has restored at its start is the one that an import wrote. */
+    default boolean isImported() {
+        return false;
+    }
+
     /** Whether an orderly close may take a snapshot, which deletes no log. */
     default boolean snapshotsOnClose() {
         return false;
     }
 
     /**
-     * Called when the node closes, after it has transferred its leadership. No failure of a later snapshot may halt the node.
+     * Called when the node closes, after it has transferred its leadership. No failure of a later snapshot may halt the
+     * node.
      *
      * @param snapshotIndex that of the latest snapshot
      * @return empty if this close takes no snapshot

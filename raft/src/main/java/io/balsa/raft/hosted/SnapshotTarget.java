@@ -9,7 +9,8 @@ public interface SnapshotTarget {
     OutputStream output() throws IOException;
 
     /**
-     * Runs an action while no entry is applied and no read runs, and waits for it. Only for {@code writeTo}. An unchecked exception halts the node.
+     * Runs an action while no entry is applied and no read runs, and waits for it. Only for {@code writeTo}. An
+     * unchecked exception halts the node.
      *
      * @throws IOException if the action throws it, or the snapshot is cancelled
      */

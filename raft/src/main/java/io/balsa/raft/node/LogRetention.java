@@ -54,8 +54,8 @@ final class LogRetention {
     }
 
     /**
-     * Counts the log before the latest snapshot toward the next one. A snapshot on close deletes none of it, so a member that restarts often
-     * would otherwise never compact its log.
+     * Counts the log before the latest snapshot toward the next one. A snapshot on close deletes none of it, so a
+     * member that restarts often would otherwise never compact its log.
      */
     void countUncompacted() {
         long firstToKeep = firstIndexToKeep(snapshotIndex);

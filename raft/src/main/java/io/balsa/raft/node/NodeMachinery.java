@@ -30,8 +30,6 @@ import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
-import io.balsa.raft.port.SnapshotStorage;
-import io.balsa.raft.storage.snapshot.FormerLog;
 import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskSlot;
 import java.security.SecureRandom;
@@ -78,7 +76,6 @@ final class NodeMachinery {
         RaftOptions options = node.options;
         limits = node.memory.map(budget -> MemoryLimits.of(options, budget)).orElseGet(() -> MemoryLimits.of(options));
         HostedMachine hosted = node.stateMachine instanceof HostedMachine ofApplication ? ofApplication : null;
-        Optional<SnapshotStorage> stored = node.snapshots;
         if (hosted != null) {
             node.snapshots = node.snapshots.map(storage -> hosted.open(node.log, storage));
         }
@@ -206,7 +203,7 @@ final class NodeMachinery {
                 driver::observed,
                 membership);
         if (rivals.prepare()) {
-            if (hosted != null && isFirstStartOfImport(stored)) {
+            if (hosted != null && isFirstStartOfImport(hosted)) {
                 rivals.awaitAllPeers();
             }
             tasks.add(slot("rivals", TaskKind.DRIVER), slot -> rivals);
@@ -216,10 +213,11 @@ final class NodeMachinery {
     }
 
     /** A host of many groups has met its peers before it starts a group. */
-    private boolean isFirstStartOfImport(Optional<SnapshotStorage> stored) {
+    private boolean isFirstStartOfImport(HostedMachine hosted) {
         return groupName().isEmpty()
-                && restored.filter(first -> first.index() == node.log.lastIndex()).isPresent()
-                && stored.filter(FormerLog::isImport).isPresent();
+                && restored.filter(first -> first.index() == node.log.lastIndex())
+                        .isPresent()
+                && hosted.isImported();
     }
 
     private void measure(MemoryBudget budget, Optional<SnapshotTransfer> transfer) {

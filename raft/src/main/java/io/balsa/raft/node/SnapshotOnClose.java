@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Takes a snapshot of an application's state before its node closes, so that the next start does not replay commands under code that has changed.
- * The log is complete without it, so a failure is only logged.
+ * Takes a snapshot of an application's state before its node closes, so that the next start does not replay commands
+ * under code that has changed. The log is complete without it, so a failure is only logged.
  */
 final class SnapshotOnClose {
     private SnapshotOnClose() {}

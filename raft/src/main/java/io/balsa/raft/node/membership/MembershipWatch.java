@@ -149,7 +149,8 @@ public final class MembershipWatch {
             return Optional.of(new Exclusion(
                     Exclusion.Reason.WAITING, formerMembers.isEmpty() ? waits : waits + ". " + formerMembers));
         } else if (importWait.isPresent()) {
-            return Optional.of(new Exclusion(Exclusion.Reason.WAITING, importWait.get().get()));
+            return Optional.of(
+                    new Exclusion(Exclusion.Reason.WAITING, importWait.get().get()));
         }
         return self.isOnNewDisk() && members.isEmpty() ? Optional.of(texts.withoutData()) : Optional.empty();
     }
@@ -177,7 +178,8 @@ public final class MembershipWatch {
 
     /** Whether a refusal counts although other servers accept this one. They may not know yet, or may have been removed too. */
     private boolean counts(NodeId peer, Refusal refusal) {
-        return !refusal.byStranger() && (!refusal.kind().isOfDirectory() || members.isMember(peer) || hasNoData() || importWait.isPresent());
+        return !refusal.byStranger()
+                && (!refusal.kind().isOfDirectory() || members.isMember(peer) || hasNoData() || importWait.isPresent());
     }
 
     /**
@@ -223,6 +225,10 @@ public final class MembershipWatch {
             rivalry = found;
             return false;
         });
+    }
+
+    synchronized Optional<String> importWait() {
+        return importWait.map(Supplier::get);
     }
 
     /** Bars the server while it waits for peers; see {@link Rivals#awaitAllPeers}. */

@@ -50,6 +50,10 @@ public final class MissingMembers {
         if (members.isEmpty()) {
             return "it waits to be added to its cluster: " + commands.add(self, transport.addressOf(self));
         }
+        Optional<String> importWait = membership.importWait();
+        if (importWait.isPresent()) {
+            return importWait.get();
+        }
         Set<NodeId> founders = membership.missingFounders();
         List<String> missing = members.allVoters().stream()
                 .filter(member -> !member.equals(self))

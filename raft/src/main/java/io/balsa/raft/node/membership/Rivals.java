@@ -127,8 +127,9 @@ public final class Rivals implements Task {
     }
 
     /**
-     * Also bars this server until every listed peer has accepted it, as in a bootstrap. A program that imports into any empty directory would
-     * otherwise begin a second group after a lost disk, while its peers are down. Call it after {@link #prepare}.
+     * Also bars this server until every listed peer has accepted it, as in a bootstrap. A program that imports into any
+     * empty directory would otherwise begin a second group after a lost disk, while its peers are down. Call it after
+     * {@link #prepare}.
      */
     public synchronized void awaitAllPeers() {
         unmet.addAll(peers);
@@ -305,7 +306,8 @@ public final class Rivals implements Task {
 
     private synchronized boolean keepsWaiting(long nowNanos) {
         boolean isOver = nowNanos - startNanos >= MAX_WAIT_NANOS;
-        if (unmet.isEmpty() && awaited.removeIf(peer -> isOver || transport.obstacle(peer).isPresent())) {
+        if (unmet.isEmpty()
+                && awaited.removeIf(peer -> isOver || transport.obstacle(peer).isPresent())) {
             publish();
         }
         return !awaited.isEmpty();

@@ -45,7 +45,8 @@ public enum StateKind {
     }
 
     /**
-     * Checks that this kind gets the whole state from a directory. If it can't read the snapshots, and the log replaces them, they are deleted.
+     * Checks that this kind gets the whole state from a directory. If it can't read the snapshots, and the log replaces
+     * them, they are deleted.
      *
      * @throws StorageException if it does not; nothing is changed then
      */

@@ -101,7 +101,10 @@ public final class FormerLog {
         return beginsAt(snapshot) ? Optional.of(new FormerLog(snapshot).storeOwner) : Optional.empty();
     }
 
-    /** Whether the latest snapshot is the first of a group that began with imported data. Unlike a restored group, it has no former entry. */
+    /**
+     * Whether the latest snapshot is the first of a group that began with imported data. Unlike a restored group, it
+     * has no former entry.
+     */
     public static boolean isImport(SnapshotStorage snapshots) {
         try (BufferedInputStream snapshot = openLatest(snapshots)) {
             return beginsAt(snapshot) && new FormerLog(snapshot).lastIndex == 0;

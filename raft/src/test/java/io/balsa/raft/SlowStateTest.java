@@ -112,6 +112,7 @@ class SlowStateTest extends GroupFixture {
         Words state = new Words();
         RaftGroup<Words> group = members.builder("n1", data)
                 .requestTimeout(Duration.ofMillis(1))
+                .withoutSnapshotOnClose()
                 .state(() -> state)
                 .start();
         open.add(group);

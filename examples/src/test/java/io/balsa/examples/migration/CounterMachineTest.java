@@ -50,6 +50,7 @@ class CounterMachineTest {
         RaftGroup.Builder<Void> builder = RaftGroup.builder("n" + member)
                 .dataDirectory(data.resolve("n" + member))
                 .followMemberList()
+                .withoutSnapshotOnClose()
                 .requestTimeout(TIMEOUT)
                 .validator(CounterMachine::validate);
         for (int i = 0; i < addresses.size(); i++) {

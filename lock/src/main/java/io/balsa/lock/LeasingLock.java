@@ -7,11 +7,13 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
+import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.UnicodeText;
 import java.lang.StackWalker.StackFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +47,7 @@ public final class LeasingLock implements DistributedLock {
 
     private final LeasesByKey leases = new LeasesByKey();
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+    private final Map<String, Runnable> requestHooks = new ConcurrentHashMap<>();
     private volatile boolean closed;
     private volatile boolean hasWarnedOfSelfWait;
 
@@ -86,6 +89,12 @@ public final class LeasingLock implements DistributedLock {
         return leases.isHeldByCaller(key, onlyBlocking);
     }
 
+    /** Runs an action before each request for a key, until the result is closed or another action replaces it. */
+    Registration beforeRequest(String key, Runnable action) {
+        requestHooks.put(key, action);
+        return () -> requestHooks.remove(key, action);
+    }
+
     @Override
     public Optional<LockLease> tryAcquire(String key, Duration ttl, Duration wait) {
         if (!wait.isZero() && !hasWarnedOfSelfWait && isExclusive() && isHeldByCaller(key, false)) {
@@ -119,6 +128,7 @@ public final class LeasingLock implements DistributedLock {
             throw new IllegalArgumentException(
                     "the wait for lock '" + key + "' is negative, " + wait + "; zero does not wait");
         }
+        requestHooks.getOrDefault(key, () -> {}).run();
         long beganNanos = timer.nanoTime();
         Optional<StackFrame> place = options.autoRenew() ? callSites.sample(beganNanos) : Optional.empty();
 

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /**
  * The locks of one piece of work, renewed until the scope is closed. Applications call {@link DistributedLock#withLock}. This class is for
@@ -266,11 +267,28 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         leases.forEach(lease -> lease.lastWork.set(finished));
     }
 
-    /** Closes this scope after work that goes on without the thread that acquired it. */
-    void closeAfter(CompletableFuture<Void> finished) {
+    /**
+     * Closes this scope after work that goes on without the thread that acquired it.
+     *
+     * @param isDone whether the work's future is complete. That precedes {@code finished}, since a future first resumes
+     *     its caller, who may request one of the keys again
+     */
+    void closeAfter(CompletableFuture<Void> finished, BooleanSupplier isDone) {
         leases.forEach(each ->
                 BackendLease.behind(each.lease).ifPresent(own -> own.origin().detach()));
-        finished.thenRun(this::closeAsync);
+        // A request must not overtake a release that another thread is sending.
+        Object sending = new Object();
+        Runnable closeIfDone = () -> {
+            synchronized (sending) {
+                if (finished.isDone() || (isDone.getAsBoolean() && isValid())) {
+                    closeAsync();
+                }
+            }
+        };
+        List<Registration> hooks = locks instanceof LeasingLock own
+                ? keys.stream().map(key -> own.beforeRequest(key, closeIfDone)).toList()
+                : List.of();
+        finished.thenRun(closeIfDone).thenRun(() -> hooks.forEach(Registration::close));
     }
 
     private void overrun() {

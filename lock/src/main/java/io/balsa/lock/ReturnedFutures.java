@@ -39,6 +39,14 @@ final class ReturnedFutures {
         }
     }
 
+    /** False for a stage that can't tell. */
+    static boolean isDone(Object value) {
+        // A minimal stage rejects the question, but its copy does not.
+        return value instanceof CompletableFuture<?> stage
+                ? stage.toCompletableFuture().isDone()
+                : value instanceof Future<?> future && future.isDone();
+    }
+
     private static void followStage(CompletionStage<?> stage, LockScope scope, CompletableFuture<Void> finished) {
         Registration loss = scope.onLost(() -> {
             if (stage instanceof CompletableFuture<?> future) {

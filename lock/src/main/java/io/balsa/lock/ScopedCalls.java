@@ -50,6 +50,7 @@ final class ScopedCalls {
         private LockScope scope;
         private boolean hasStarted;
         private boolean isFollowed;
+        private Object returned;
 
         BlockingCall(Optional<EnclosingTransactions> keepers) {
             this.keepers = keepers;
@@ -69,6 +70,7 @@ final class ScopedCalls {
         void follow(Object value) {
             ReturnedFutures.follow(value, scope, finished);
             isFollowed = true;
+            returned = value;
         }
 
         @Override
@@ -94,7 +96,7 @@ final class ScopedCalls {
             if (finished.isDone()) {
                 scope.close();
             } else {
-                scope.closeAfter(finished);
+                scope.closeAfter(finished, () -> ReturnedFutures.isDone(returned));
             }
         }
     }

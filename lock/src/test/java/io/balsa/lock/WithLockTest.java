@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,28 @@ class WithLockTest {
         assertThat(locks.metrics().held()).isOne();
         task.run();
         await().until(() -> locks.metrics().held() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aContinuationOfAReturnedFutureFindsItsKeysFree(boolean isMinimal) {
+        CompletionStage<String> returned =
+                locks.withLock(List.of("a", "b"), TIMES, held -> isMinimal ? work.minimalCompletionStage() : work);
+        CompletableFuture<Integer> releasedAtRequest = new CompletableFuture<>();
+        session.onNextAcquisition(() -> releasedAtRequest.complete(session.released.size()));
+        CompletionStage<LockLease> next = returned.thenApply(result -> locks.acquire("b", WAIT));
+        work.complete("done");
+        assertThat(releasedAtRequest).isCompletedWithValue(2);
+        assertThat(next.toCompletableFuture().join().isValid()).isTrue();
+    }
+
+    @Test
+    void aRequestReleasesNoLockOfRunningWork() {
+        CompletableFuture<String> returned = locks.withLock("a", WAIT, this::start);
+        session.holdsAcquisitionsBack();
+        assertThat(locks.acquireAsync("a", WAIT, WAIT)).isNotDone();
+        assertThat(session.released).isEmpty();
+        assertThat(returned).isNotDone();
     }
 
     @Test

@@ -25,6 +25,12 @@ public final class LeftTransactions implements AutoCloseable {
 
     private LeftTransactions() {}
 
+    /** Like {@link #start(CoordinationNode, Map, Optional, Map)}, for clusters that share their TLS settings. */
+    public static LeftTransactions start(
+            CoordinationNode node, Map<String, String> clusters, Optional<TlsOptions> tls) {
+        return start(node, clusters, tls, Map.of());
+    }
+
     /**
      * Starts for a server or an embedded node. Close it before the node.
      *

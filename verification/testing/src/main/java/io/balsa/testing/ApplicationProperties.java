@@ -26,6 +26,7 @@ final class ApplicationProperties extends MapPropertySource {
 
     /** The credentials of the configured cluster. The test cluster has neither TLS nor users. */
     private static final List<String> CLEARED = List.of(
+            "balsa.cluster.key",
             "balsa.tls.authority",
             "balsa.tls.certificate",
             "balsa.tls.key",
@@ -52,6 +53,8 @@ final class ApplicationProperties extends MapPropertySource {
                 "balsa",
                 NODES,
                 cluster().addresses()));
+        // Otherwise the starter rejects the empty paths.
+        source.put("io.balsa.testing.cluster", "true");
         CLEARED.forEach(name -> source.put(name, ""));
     }
 

@@ -17,6 +17,9 @@ import org.springframework.boot.context.properties.bind.Binder;
 final class TlsProperties {
     private static final String KEY = "balsa.cluster.key";
 
+    /** Set by the test kit, whose cluster has no TLS, whatever the application's files say. */
+    private static final String IN_TEST_CLUSTER = "io.balsa.testing.cluster";
+
     private TlsProperties() {}
 
     /**
@@ -25,6 +28,9 @@ final class TlsProperties {
      * @throws StartFailure if only a part of them is set, or one is empty
      */
     static Optional<TlsOptions> of(BalsaProperties properties, Binder binder) {
+        if (binder.bind(IN_TEST_CLUSTER, Boolean.class).orElse(false)) {
+            return Optional.empty();
+        }
         for (String name : List.of(KEY, "balsa.tls.certificate", "balsa.tls.key", "balsa.tls.authority")) {
             Optional<String> value =
                     Optional.ofNullable(binder.bind(name, String.class).orElse(null));

@@ -122,6 +122,7 @@ class ImportInTestClusterTest {
                 "balsa.tls.authority=${" + DIRECTORY + "}/ca.pem",
                 "balsa.tls.certificate=${" + DIRECTORY + "}/n1.pem",
                 "balsa.tls.key=${" + DIRECTORY + "}/n1-key.pem",
+                "balsa.cluster.key=${" + DIRECTORY + "}/cluster.key",
                 "balsa.user=shop"
             })
     @BalsaCluster

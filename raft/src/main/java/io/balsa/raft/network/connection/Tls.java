@@ -129,7 +129,7 @@ public final class Tls {
         return certificate.isOfNode(admission.nodeNames()) || certificate.isOfNode(memberNames.get());
     }
 
-    /** Whether the other side of a connection at the port for nodes may act as a node. In plain text, anybody may. */
+    /** Whether the other side of a connection at the port for nodes may act as a node. In plain text, each one may. */
     public boolean mayBeNode(Channel channel) {
         return of(channel).isEmpty()
                 || HandshakeAcceptor.certificateOf(channel)

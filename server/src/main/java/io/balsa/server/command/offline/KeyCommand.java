@@ -43,7 +43,7 @@ public final class KeyCommand {
             name = "create",
             description = {
                 "Create a cluster key.",
-                "Give the same file to every node. Whoever holds it has all rights. An existing file is"
+                "Give the same file to every node. Its holder has all rights. An existing file is"
                         + " never overwritten."
             })
     static final class Create implements Callable<Integer> {

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
@@ -68,6 +69,13 @@ class KeyCommandTest {
                             .err())
                     .contains("no users yet");
         }
+    }
+
+    @Test
+    void anEmptyOptionDoesNotMeanPlainText() {
+        assertThat(run("status", "--cluster=127.0.0.1:" + LocalPorts.free(), "--cluster-key", "")
+                        .err())
+                .contains("--cluster-key is empty");
     }
 
     @Test

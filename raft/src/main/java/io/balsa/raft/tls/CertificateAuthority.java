@@ -100,7 +100,7 @@ public final class CertificateAuthority {
 
     /** When the authority expires. No certificate that it issues is valid for longer. */
     public Instant notAfter() {
-        return certificate.getNotAfter().toInstant();
+        return CertificateDates.notAfter(certificate);
     }
 
     /**

@@ -17,6 +17,18 @@ final class CertificateDates {
 
     private CertificateDates() {}
 
+    static Instant now() {
+        return Instant.now();
+    }
+
+    static Instant notBefore(X509Certificate certificate) {
+        return certificate.getNotBefore().toInstant();
+    }
+
+    static Instant notAfter(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
+    }
+
     /** Why a certificate is not valid at this time; empty if it is. */
     static Optional<String> problem(X509Certificate certificate) {
         Instant now = Instant.now();

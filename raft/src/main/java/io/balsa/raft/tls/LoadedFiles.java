@@ -92,8 +92,8 @@ record LoadedFiles(
         if (!isSelfIssued) {
             return false;
         }
-        Instant begin = own.orElseThrow().getNotBefore().toInstant();
-        Duration life = Duration.between(begin, own.orElseThrow().getNotAfter().toInstant());
+        Instant begin = CertificateDates.notBefore(own.orElseThrow());
+        Duration life = Duration.between(begin, CertificateDates.notAfter(own.orElseThrow()));
         return now.isBefore(begin) || now.isAfter(begin.plus(life.dividedBy(3)));
     }
 

@@ -8,7 +8,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +43,7 @@ public final class TlsContext {
         this.options = options;
         this.node = node;
         this.versions = versions();
-        this.files = LoadedFiles.read(options, node, Instant.now());
+        this.files = LoadedFiles.read(options, node, CertificateDates.now());
         warnBeforeTheEnd();
     }
 
@@ -223,12 +222,12 @@ public final class TlsContext {
         // Before the files are read, so that a change while they are read is seen next time.
         List<String> present = versions();
         boolean hasChanged = !present.equals(versions);
-        if (!hasChanged && !files.needsRenewal(Instant.now())) {
+        if (!hasChanged && !files.needsRenewal(CertificateDates.now())) {
             lastFailure = "";
             return;
         }
         try {
-            files = LoadedFiles.read(options, node, Instant.now());
+            files = LoadedFiles.read(options, node, CertificateDates.now());
             versions = present;
             lastFailure = "";
             if (hasChanged) {

@@ -17,7 +17,7 @@ public final class TlsArguments {
             paramLabel = "FILE",
             description = "The cluster key, a client's file of it, or its public part; enables TLS. Default:"
                     + " $BALSA_CLUSTER_KEY.")
-    private String clusterKey = "";
+    private String clusterKey;
 
     @Option(
             names = {"--tls-authority", "--tls-ca"},
@@ -48,7 +48,10 @@ public final class TlsArguments {
      * on a node.
      */
     Optional<TlsOptions> options() {
-        if (!clusterKey.isEmpty()) {
+        if (clusterKey != null) {
+            if (clusterKey.isEmpty()) {
+                throw new CommandFailure(ExitCode.USAGE, "--cluster-key is empty; give the path of a file");
+            }
             if (authorityOption != null || certificateOption != null || keyOption != null) {
                 throw new CommandFailure(
                         ExitCode.USAGE, "--cluster-key takes the place of the options --tls-*; give only one kind");

@@ -43,14 +43,24 @@ public record SecurityConfig(
                         otherKeys.put(name, new ConfigValue(tree.file(), 0, keys + "." + name, file).directory()));
         return new SecurityConfig(
                 readTls(tree, variables),
-                tree.value(ConfigKey.INSECURE.path())
-                        .flatMap(SecurityConfig::mode)
-                        .or(() ->
-                                variable(tree, variables, InsecureMode.VARIABLE).flatMap(SecurityConfig::mode)),
+                readInsecure(tree, variables),
                 tree.list(ConfigKey.TLS_NODE_NAMES.path()).stream()
                         .map(ConfigValue::host)
                         .toList(),
                 otherKeys);
+    }
+
+    private static Optional<InsecureMode> readInsecure(ConfigTree tree, UnaryOperator<String> variables) {
+        Optional<ConfigValue> written = tree.value(ConfigKey.INSECURE.path());
+        return written.flatMap(SecurityConfig::mode).or(() -> {
+            Optional<InsecureMode> mode =
+                    variable(tree, variables, InsecureMode.VARIABLE).flatMap(SecurityConfig::mode);
+            if (mode.isPresent() && written.isPresent()) {
+                throw written.get()
+                        .wrong("the variable " + InsecureMode.VARIABLE + " says the opposite; remove one of them");
+            }
+            return mode;
+        });
     }
 
     private static Optional<TlsOptions> readTls(ConfigTree tree, UnaryOperator<String> variables) {

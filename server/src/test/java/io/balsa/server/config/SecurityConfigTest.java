@@ -46,6 +46,7 @@ class SecurityConfigTest {
 
     @Test
     void mistakesNameTheirSetting() {
+        assertThatThrownBy(() -> read("insecure: false", VARIABLES)).hasMessageContaining("says the opposite");
         assertThatThrownBy(() -> read("cluster.key:" + " k\n" + TLS, Map.of()))
                 .hasMessageContaining("cluster.key: the section tls is set too");
         assertThatThrownBy(() -> read("", Map.of("BALSA_INSECURE", "yes")))

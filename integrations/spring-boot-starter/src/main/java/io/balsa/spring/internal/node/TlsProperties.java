@@ -69,9 +69,23 @@ final class TlsProperties {
 
     /** Empty unless the node is declared insecure. */
     static Optional<InsecureMode> insecure(Binder binder) {
+        String written = binder.bind("balsa.insecure", String.class).orElse("");
+        Optional<InsecureMode> mode = parse(written);
+        // The builder reads the variable, which a property of higher precedence hides here.
+        if (mode.isEmpty()
+                && !written.isEmpty()
+                && parse(System.getenv().getOrDefault(InsecureMode.VARIABLE, ""))
+                        .isPresent()) {
+            throw new StartFailure(
+                    "balsa.insecure is false, but " + InsecureMode.VARIABLE + " says the opposite.",
+                    "Remove one of them.");
+        }
+        return mode;
+    }
+
+    private static Optional<InsecureMode> parse(String text) {
         try {
-            return InsecureMode.parse(
-                    binder.bind("balsa.insecure", String.class).orElse(""));
+            return InsecureMode.parse(text);
         } catch (IllegalArgumentException e) {
             throw new StartFailure("balsa.insecure: " + e.getMessage() + ".", "Correct it, or remove it.", e);
         }

@@ -17,7 +17,8 @@ final class CertificateDates {
 
     private CertificateDates() {}
 
-    static Instant now() {
+    /** Only for the dates of the certificates that this package issues. */
+    static Instant wallTime() {
         return Instant.now();
     }
 

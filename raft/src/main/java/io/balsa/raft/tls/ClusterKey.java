@@ -62,7 +62,7 @@ public final class ClusterKey {
     public static String create() {
         // Messages about a foreign certificate name both keys, so each has another name.
         String name = "Balsa cluster key " + UUID.randomUUID().toString().substring(0, 8);
-        Instant now = CertificateDates.now();
+        Instant now = CertificateDates.wallTime();
         CertificateAuthority.Issued own = CertificateAuthority.create(name, now.minus(SKEW), now.plus(KEY_LIFE))
                 .own();
         return own.certificate() + own.key();
@@ -132,7 +132,7 @@ public final class ClusterKey {
      * @throws TlsFileException if this is not the whole key
      */
     public String issueForClient(String name, Optional<Duration> life) {
-        Instant now = CertificateDates.now();
+        Instant now = CertificateDates.wallTime();
         CertificateAuthority.Issued issued =
                 signer().issueForClient(name, now.minus(SKEW), now.plus(life.orElse(KEY_LIFE)));
         return issued.certificate() + issued.key() + publicPart();

@@ -43,7 +43,7 @@ public final class TlsContext {
         this.options = options;
         this.node = node;
         this.versions = versions();
-        this.files = LoadedFiles.read(options, node, CertificateDates.now());
+        this.files = LoadedFiles.read(options, node, CertificateDates.wallTime());
         warnBeforeTheEnd();
     }
 
@@ -222,12 +222,12 @@ public final class TlsContext {
         // Before the files are read, so that a change while they are read is seen next time.
         List<String> present = versions();
         boolean hasChanged = !present.equals(versions);
-        if (!hasChanged && !files.needsRenewal(CertificateDates.now())) {
+        if (!hasChanged && !files.needsRenewal(CertificateDates.wallTime())) {
             lastFailure = "";
             return;
         }
         try {
-            files = LoadedFiles.read(options, node, CertificateDates.now());
+            files = LoadedFiles.read(options, node, CertificateDates.wallTime());
             versions = present;
             lastFailure = "";
             if (hasChanged) {

@@ -201,14 +201,15 @@ public final class Rivals implements Task {
 
     public void connected(NodeId peer) {
         peers.add(peer);
-        if (unmet.contains(peer)) {
+        if (hasName(unmet, peer)) {
             met(peer);
         }
     }
 
     private synchronized void met(NodeId peer) {
         startNanos = clock.nanoTime();
-        unmet.remove(peer);
+        // By name, since a peer whose data was discarded returns under another ID.
+        unmet.removeIf(id -> id.name().equals(peer.name()));
         if (unmet.isEmpty()) {
             membership.setImportWait(Optional.empty());
         }

@@ -410,7 +410,8 @@ class RestoreRulesTest {
 
         make(cluster, "n1", command, source).succeeded();
 
-        assertThat(add(keep(member(cluster, "n1", List.of("n1")).start()), "salt")).isEqualTo(words + " salt");
+        assertThat(add(keep(member(cluster, "n1", List.of("n1")).start()), "salt"))
+                .isEqualTo(words + " salt");
         assertThat(path("n1/lost+found")).isDirectory();
         assertThat(path("n1/saved.backup")).exists();
     }

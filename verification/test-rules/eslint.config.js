@@ -2,8 +2,8 @@
 'use strict';
 
 const BROWSER = [
-  'AbortController', 'AbortSignal', 'Blob', 'IntersectionObserver', 'TextEncoder', 'URL', 'addEventListener', 'atob', 'clearTimeout', 'confirm',
-  'document', 'fetch', 'location', 'setTimeout',
+  'AbortController', 'AbortSignal', 'Blob', 'Event', 'IntersectionObserver', 'TextEncoder', 'URL', 'URLSearchParams', 'addEventListener', 'atob',
+  'btoa', 'clearTimeout', 'confirm', 'document', 'fetch', 'history', 'location', 'setInterval', 'setTimeout',
 ];
 
 const RULES = [
@@ -16,8 +16,7 @@ const RULES = [
 ];
 
 module.exports = [
-  // console.js is older than this check. Add no file.
-  {ignores: ['**/target/', '**/data/', '**/console.js']},
+  {ignores: ['**/target/', '**/data/']},
   {
     languageOptions: {sourceType: 'script', globals: Object.fromEntries(BROWSER.map(name => [name, 'readonly']))},
     rules: {

@@ -17,6 +17,7 @@ import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.RegisteredService;
 import io.balsa.statemachine.proto.ServiceEvents;
 import io.balsa.statemachine.proto.ServiceList;
+import io.balsa.statemachine.proto.ServiceStatus;
 import io.balsa.statemachine.proto.SessionState;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchServices;
@@ -42,6 +43,9 @@ import java.util.Optional;
 
 /** Answers queries from the current state. For a query without an answer yet, it tells the change to wait for. */
 final class QueryExecutor {
+    /** Commands wait while a list is made. After so many skipped instances, a page is filled with whatever follows. */
+    private static final int MAX_SKIPPED_INSTANCES = 10_000;
+
     /** How long the histories wait for a watch to ask for its next chunk. */
     private static final long CHUNK_TIMEOUT_MILLIS = 10_000;
 
@@ -277,9 +281,16 @@ final class QueryExecutor {
             return Answer.newBuilder().setServiceList(answer).build();
         }
         long bytes = 0;
+        int skipped = 0;
         for (RegisteredService service : state.services().after(query.getName(), last)) {
+            if (query.getSkipHealthy() && !isUnhealthy(service) && skipped < MAX_SKIPPED_INSTANCES) {
+                skipped++;
+                continue;
+            }
             bytes += service.getSerializedSize();
-            if (bytes > limits.of(StateLimit.ANSWER_BYTES) && query.getInParts() && answer.getServicesCount() > 0) {
+            boolean isFull =
+                    bytes > limits.of(StateLimit.ANSWER_BYTES) || answer.getServicesCount() == query.getLimit();
+            if (isFull && query.getInParts() && answer.getServicesCount() > 0) {
                 return Answer.newBuilder()
                         .setServiceList(answer.setHasMore(true))
                         .build();
@@ -293,6 +304,11 @@ final class QueryExecutor {
             addChanges(query, bytes, answer);
         }
         return Answer.newBuilder().setServiceList(answer).build();
+    }
+
+    private static boolean isUnhealthy(RegisteredService service) {
+        return service.getIsFailingCheck()
+                || service.getInstance().getStatus() == ServiceStatus.SERVICE_STATUS_UNHEALTHY;
     }
 
     /** Adds the changes since the first part of a list was read. */

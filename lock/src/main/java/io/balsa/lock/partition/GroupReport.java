@@ -30,7 +30,7 @@ public record GroupReport(
     /**
      * A partition.
      *
-     * @param next the instance that should own it, if that is not its owner
+     * @param next the instance that should own it, if that is running and not its owner
      * @param failure the last one, within a minute
      */
     public record PartitionRow(
@@ -108,7 +108,7 @@ public record GroupReport(
         List<PartitionRow> rows = new ArrayList<>();
         for (int number = 0; number < plan.count(); number++) {
             Optional<String> owner = state.owner(number).map(Claim::id);
-            Optional<String> target = Optional.of(targets.get(number));
+            Optional<String> target = Optional.of(targets.get(number)).filter(state.active()::containsKey);
             rows.add(new PartitionRow(
                     number,
                     owner,

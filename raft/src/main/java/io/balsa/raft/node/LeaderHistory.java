@@ -30,6 +30,16 @@ final class LeaderHistory {
     /** Since when the leader is the same server, or since when there is none. */
     private long sinceNanos;
 
+    /**
+     * Whether the current leader has sent entries or a heartbeat, last at {@link #heardNanos}. Only the driver uses the
+     * two.
+     */
+    private boolean wasHeard;
+
+    private long heardNanos;
+    /** When the last leadership ended, or else when the server started. */
+    private long endedNanos;
+
     /** The leader that the server knows. */
     private record Known(NodeId leader, long term, Instant began, long beganNanos, Duration leaderlessBefore) {}
 
@@ -42,6 +52,18 @@ final class LeaderHistory {
         this.clock = clock;
         this.timeOfDay = timeOfDay;
         sinceNanos = clock.nanoTime();
+        endedNanos = sinceNanos;
+    }
+
+    /**
+     * By the driver only. A server keeps a dead leader until its election timeout, so a leadership ends with its last
+     * message, and not when the server notices.
+     */
+    void heardFrom(NodeId sender) {
+        if (present.isPresent() && present.get().leader().equals(sender)) {
+            wasHeard = true;
+            heardNanos = clock.nanoTime();
+        }
     }
 
     /** By the driver only. An election without a result changes the term, and there is still no leader. */
@@ -51,28 +73,30 @@ final class LeaderHistory {
         if (change.leader().equals(before) && isSameTerm) {
             return;
         }
-        Duration leaderless = present.isPresent() ? Duration.ZERO : unchanged();
-        present.ifPresent(this::end);
         long now = clock.nanoTime();
+        present.ifPresent(known -> end(known, wasHeard ? heardNanos : now));
+        wasHeard = false;
+        Duration leaderless = Duration.ofNanos(now - endedNanos);
         present = change.leader().map(leader -> new Known(leader, change.term(), timeOfDay.get(), now, leaderless));
         if (!change.leader().equals(before)) {
             sinceNanos = now;
         }
     }
 
-    private void end(Known known) {
+    private void end(Known known, long nanos) {
         if (ended.size() == MOST - 1) {
             ended.removeLast();
         }
-        ended.addFirst(untilNow(known));
+        ended.addFirst(until(known, nanos));
+        endedNanos = nanos;
     }
 
-    private Leadership untilNow(Known known) {
+    private static Leadership until(Known known, long nanos) {
         return new Leadership(
                 known.leader(),
                 known.term(),
                 known.began(),
-                Duration.ofNanos(clock.nanosSince(known.beganNanos())),
+                Duration.ofNanos(nanos - known.beganNanos()),
                 known.leaderlessBefore());
     }
 
@@ -84,7 +108,7 @@ final class LeaderHistory {
     /** The last leaderships, the latest first. */
     synchronized List<Leadership> leaderships() {
         List<Leadership> all = new ArrayList<>();
-        present.ifPresent(known -> all.add(untilNow(known)));
+        present.ifPresent(known -> all.add(until(known, clock.nanoTime())));
         all.addAll(ended);
         return List.copyOf(all);
     }

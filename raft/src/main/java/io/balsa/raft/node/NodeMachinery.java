@@ -177,7 +177,8 @@ final class NodeMachinery {
                         slot,
                         slot::queuedDrivers,
                         () -> new ClientResponse.NotLeader(leaderHint()),
-                        this::announce));
+                        this::announce,
+                        leaders::heardFrom));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
         health = new NodeHealth(parts, driver, admission, hosting.groupName());
         MissingMembers missing = new MissingMembers(

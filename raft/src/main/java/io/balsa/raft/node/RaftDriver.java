@@ -61,6 +61,7 @@ final class RaftDriver implements Task {
     private final ReadLease lease;
     private final MembershipWatch membership;
     private final Consumer<Ready.RoleChange> onRoleChange;
+    private final Consumer<NodeId> onAppendEntries;
 
     final Mailbox<PeerEvent> peers;
     private final DriverRequests clients;
@@ -125,6 +126,7 @@ final class RaftDriver implements Task {
      * @param queuedDrivers see {@link io.balsa.raft.threads.TaskSlot#queuedDrivers}
      * @param notLeader makes the answer to requests that need the leader
      * @param onRoleChange called on the driver's thread; must not block
+     * @param onAppendEntries gets the sender of each such message, in the same way
      */
     RaftDriver(
             Parts parts,
@@ -133,7 +135,8 @@ final class RaftDriver implements Task {
             Signal wakeup,
             LongSupplier queuedDrivers,
             Supplier<ClientResponse> notLeader,
-            Consumer<Ready.RoleChange> onRoleChange) {
+            Consumer<Ready.RoleChange> onRoleChange,
+            Consumer<NodeId> onAppendEntries) {
         this.self = parts.self();
         this.core = parts.core();
         this.hardStates = new HardStateWriter(parts.hardStates(), parts.hardStateThreads(), wakeup);
@@ -150,6 +153,7 @@ final class RaftDriver implements Task {
         this.lease = parts.lease();
         this.membership = parts.membership();
         this.onRoleChange = onRoleChange;
+        this.onAppendEntries = onAppendEntries;
         this.peers = new Mailbox<>(options.inboxCapacity(), inboxBytes, PeerEvent::bytes, wakeup);
         this.wakeup = wakeup;
         this.queuedDrivers = queuedDrivers;
@@ -474,6 +478,10 @@ final class RaftDriver implements Task {
     }
 
     private void stepSparingTheDisk(Message message) {
+        // The leader of a group that can sleep may be silent and alive.
+        if (message instanceof Message.AppendEntries && quiescence == null) {
+            onAppendEntries.accept(message.from());
+        }
         if (backpressure.discards(message)) {
             droppedMessages.incrementAndGet();
         } else if (message instanceof Message.AppendEntries append && backpressure.dropsEntriesOf(append)) {

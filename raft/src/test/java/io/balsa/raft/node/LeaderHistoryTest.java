@@ -66,6 +66,30 @@ class LeaderHistoryTest {
     }
 
     @Test
+    void aFailoverCountsFromTheLastMessageOfTheLeader() {
+        knows("n1", 1);
+        after(10);
+        history.heardFrom(NodeId.of("n1"));
+        after(3);
+        knowsNone(2);
+        after(1);
+        history.heardFrom(NodeId.of("n2"));
+        knows("n2", 2);
+        after(5);
+        history.heardFrom(NodeId.of("n2"));
+        after(2);
+        history.heardFrom(NodeId.of("n3"));
+        knows("n3", 3);
+
+        assertThat(history.leaderships())
+                .extracting(Leadership::leaderlessBefore)
+                .containsExactly(seconds(2), seconds(4), seconds(0));
+        assertThat(history.leaderships())
+                .extracting(Leadership::lasted)
+                .containsExactly(seconds(0), seconds(5), seconds(10));
+    }
+
+    @Test
     void forgetsTheFirstLeaders() {
         for (int term = 1; term <= 2 * LeaderHistory.MOST; term++) {
             knows("n" + term % 3, term);

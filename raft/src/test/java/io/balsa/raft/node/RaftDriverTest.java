@@ -132,7 +132,8 @@ class RaftDriverTest {
                 wakeup,
                 () -> queuedDrivers,
                 () -> new ClientResponse.NotLeader(Optional.empty()),
-                change -> {});
+                change -> {},
+                sender -> {});
         driver.onStart();
     }
 

@@ -65,7 +65,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      *
      * @param releaseBody releases the memory of the request, which its work may hold also after the client has left
      */
-    private record Reply(boolean isHead, boolean keepsAlive, Set<String> methods, Runnable releaseBody) {}
+    private record Reply(
+            boolean isForConsole, boolean isHead, boolean keepsAlive, Set<String> methods, Runnable releaseBody) {}
 
     private HttpConnection(HttpPort port, BodyAdmission bodies) {
         this.port = port;
@@ -166,6 +167,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Target target = Target.of(request.uri());
         boolean isBeyondLimit = port.connections().isReserved(context.channel());
         Reply reply = new Reply(
+                request.headers().contains(Responses.CONSOLE_HEADER),
                 request.method().equals(HttpMethod.HEAD),
                 HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !isBeyondLimit,
                 port.pages().methods(target.path()),
@@ -367,7 +369,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private static HttpResponse head(Page page, Reply reply) {
-        HttpResponse head = Responses.head(page, reply.keepsAlive());
+        HttpResponse head = Responses.head(page, reply.keepsAlive(), reply.isForConsole());
         if (page.status() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
             head.headers().set(HttpHeaderNames.ALLOW, String.join(", ", reply.methods()));
         }

@@ -28,14 +28,22 @@ import java.util.function.Supplier;
 
 /**
  * The HTTP port of a node: probes, metrics, the console and the API. The port opens before the node starts, so that the probes also answer
- * while the node reads a long log. Probes are open to everybody, and all else to the users of the cluster, within the
- * {@link PortPolicy}.
+ * while the node reads a long log. Probes and the console's files are open to everybody, and all else to the users of
+ * the cluster, within the {@link PortPolicy}.
  */
 public final class Monitoring implements AutoCloseable {
     private static final Log LOG = Log.of(Monitoring.class);
 
-    private static final List<String> SCRIPTS =
-            List.of("console.js", "console-details.js", "console-diff.js", "console-keys.js", "console-value.js");
+    private static final List<String> SCRIPTS = List.of(
+            "console.js",
+            "console-cluster.js",
+            "console-details.js",
+            "console-diff.js",
+            "console-editor.js",
+            "console-keys.js",
+            "console-lists.js",
+            "console-user.js",
+            "console-value.js");
 
     private final Probes probes = new Probes();
     private final HostNames hostNames = new HostNames();
@@ -74,10 +82,10 @@ public final class Monitoring implements AutoCloseable {
         pages.addFixed("/metrics", guarded(Content.NUMBERS, this::scrape));
         pages.markEssential("GET /metrics");
         api.essential().forEach(pages::markEssential);
-        addFixed("/", () -> file("console.html", "text/html; charset=utf-8"));
-        addFixed("/console.css", () -> file("console.css", "text/css; charset=utf-8"));
+        addConsoleFile("/", () -> file("console.html", "text/html; charset=utf-8"));
+        addConsoleFile("/console.css", () -> file("console.css", "text/css; charset=utf-8"));
         for (String script : SCRIPTS) {
-            addFixed("/" + script, () -> file(script, "text/javascript; charset=utf-8"));
+            addConsoleFile("/" + script, () -> file(script, "text/javascript; charset=utf-8"));
         }
         pages.add(
                 "/v1/user",
@@ -128,8 +136,12 @@ public final class Monitoring implements AutoCloseable {
                 InetAddress::isLoopbackAddress);
     }
 
-    private void addFixed(String path, Supplier<Page> page) {
-        pages.addFixed(path, fixed(path, page));
+    /**
+     * The console's files are the same on every node and have no data. They need no user, since they have the sign-in
+     * form.
+     */
+    private void addConsoleFile(String path, Supplier<Page> page) {
+        pages.addFixed(path, guarded(Content.NAMES, call -> CompletableFuture.completedFuture(page.get())));
     }
 
     /** A page that needs no node. While the node starts, its users are not known, and the page is open to everybody. */

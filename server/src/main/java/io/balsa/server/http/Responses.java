@@ -17,10 +17,13 @@ import java.util.Date;
 
 /** Makes the status lines and headers of responses. */
 final class Responses {
+    /** Marks the requests of the console, which has a sign-in form of its own. It grants nothing. */
+    static final String CONSOLE_HEADER = "Balsa-Console";
+
     private Responses() {}
 
     /** What comes before the content of a page. */
-    static HttpResponse head(Page page, boolean keepsAlive) {
+    static HttpResponse head(Page page, boolean keepsAlive, boolean isForConsole) {
         HttpResponse response =
                 new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()));
         HttpHeaders headers = response.headers();
@@ -28,8 +31,10 @@ final class Responses {
         headers.set(HttpHeaderNames.CONTENT_LENGTH, page.length());
         addCommon(headers);
         if (page.status() == HttpResponseStatus.UNAUTHORIZED.code()) {
-            // Lets a browser ask for name and password.
-            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Balsa\", charset=\"UTF-8\"");
+            if (!isForConsole) {
+                // A browser then asks for the name and password in a box of its own.
+                headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Balsa\", charset=\"UTF-8\"");
+            }
             headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"Balsa\"");
         } else if (page.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()) {
             headers.set(HttpHeaderNames.RETRY_AFTER, "1");
@@ -40,7 +45,7 @@ final class Responses {
 
     /** The whole response with a small page, after which the connection is closed. */
     static FullHttpResponse last(Page page) {
-        HttpResponse head = head(page, false);
+        HttpResponse head = head(page, false, false);
         return new DefaultFullHttpResponse(
                 head.protocolVersion(),
                 head.status(),

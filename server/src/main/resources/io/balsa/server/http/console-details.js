@@ -1,40 +1,69 @@
 // The panels that show one lock, instance, partition group or saga of a list.
-/* global Part, duration, element, healthOf, isLed, number, printable, shortened, show, weightOf */
-/* exported Panel, groupPanel, instancePanel, lockPanel, sagaPanel */
+/* global Part, Source, duration, element, healthOf, link, number, pathOf, printable, shortened, show, weightOf */
+/* exported groupPanel, instancePanel, lockPanel, sagaPanel */
 'use strict';
 
 // A part that is hidden until the reader opens an item. Closing it returns the focus to the button that opened it.
 class Panel extends Part {
   #id;
   #opener;
-  item;
-  mayClose = () => true;
+  // The names that identify the open item, such as those of a service and its instance. They are also in the page's URL.
+  names = [];
 
   // The list's input gets the focus if that button is gone.
-  constructor(id, inputId, load) {
-    super(id, load);
+  constructor(id, listId, source, load) {
+    super(id, source, async (read, panel) => panel.names.length > 0 && load(read, panel));
     this.#id = id;
     element(`${id}-close`).addEventListener('click', () => {
-      if (!this.mayClose()) return;
-      element(id).hidden = true;
-      (this.#opener?.isConnected ? this.#opener : element(inputId)).focus();
+      if (this.#close()) (this.#opener?.isConnected ? this.#opener : element(`${listId}-prefix`)).focus();
+    });
+    link.follow(() => {
+      const names = link.get(id);
+      if (JSON.stringify(names) === JSON.stringify(this.names)) return;
+      if (!(names.length > 0 ? this.open(names) : this.#close())) link.set(id, this.names);
     });
   }
 
-  open(title, item, opener) {
-    this.item = item;
+  // Whether the open item may go.
+  mayLeave() {
+    return true;
+  }
+
+  // Returns false if the reader wants to keep the open item.
+  open(names, opener) {
+    if (!this.mayLeave()) return false;
     this.#opener = opener;
-    this.clear();
-    show(element(`${this.#id}-name`), printable(title));
+    this.setNames(names);
+    this.reset();
     element(this.#id).hidden = false;
     element(`${this.#id}-title`).focus();
     this.refresh();
+    return true;
+  }
+
+  // Forgets the item that was open.
+  reset() {
+    this.clear();
+  }
+
+  setNames(names) {
+    this.names = names;
+    link.set(this.#id, names);
+    show(element(`${this.#id}-name`), printable(names.join('/')) || '(new)');
+  }
+
+  #close() {
+    if (!this.mayLeave()) return false;
+    element(this.#id).hidden = true;
+    this.setNames([]);
+    this.reset();
+    this.refresh();
+    return true;
   }
 }
 
-const lockPanel = new Panel('lock', 'locks-prefix', async (read, panel) => {
-  if (!await isLed(read)) return;
-  const {held, holders, waiters, holderCount, waiterCount} = await read(`/v1/lock?name=${encodeURIComponent(panel.item)}`);
+const lockPanel = new Panel('lock', 'locks', Source.LEADER, async (read, panel) => {
+  const {held, holders, waiters, holderCount, waiterCount} = await read(pathOf('/v1/lock', {name: panel.names[0]}));
   panel.fill([
     ...holders.map(holder => ({
       key: `holder ${holder.lease}`,
@@ -64,11 +93,10 @@ function entries(title, object) {
   return Object.entries(object).map(([name, text]) => [`${title}: ${name}`, {text, style: 'value'}]);
 }
 
-const instancePanel = new Panel('instance', 'services-name', async (read, panel) => {
-  const {name, id} = panel.item;
-  const {services, more} = await read(`/v1/services?name=${encodeURIComponent(name)}&consistency=local`);
-  const instance = services.find(other => other.id === id);
-  panel.note(instance ? '' : more ? 'The instance is not among the first 100 of its service.' : 'The instance is no longer registered.');
+const instancePanel = new Panel('instance', 'services', Source.REPLICA, async (read, panel) => {
+  const [name, id] = panel.names;
+  const {services: [instance]} = await read(pathOf('/v1/services', {name, id, consistency: 'local'}));
+  panel.note(instance ? '' : 'The instance is no longer registered.');
   panel.fill(!instance ? [] : properties([
     ['Address', `${instance.address}:${instance.port}`],
     ['Version', instance.version],
@@ -84,9 +112,9 @@ const STEP_STATES = {
   uncertain: {text: 'outcome unknown', style: 'bad'},
 };
 
-const groupPanel = new Panel('group', 'groups-prefix', async (read, panel) => {
-  if (!await isLed(read)) return;
-  const {partitions, instances} = await read(`/v1/partition?name=${encodeURIComponent(panel.item)}`);
+const groupPanel = new Panel('group', 'groups', Source.LEADER, async (read, panel) => {
+  const {partitions, instances} = await read(pathOf('/v1/partition', {name: panel.names[0]}));
+  panel.note('');
   panel.fill(partitions.map(partition => ({
     key: String(partition.number),
     cells: [
@@ -104,9 +132,9 @@ const groupPanel = new Panel('group', 'groups-prefix', async (read, panel) => {
   })), element('group-instances'));
 });
 
-const sagaPanel = new Panel('saga', 'sagas-name', async (read, panel) => {
-  if (!await isLed(read)) return;
-  const saga = await read(`/v1/saga?name=${encodeURIComponent(panel.item.name)}&id=${encodeURIComponent(panel.item.id)}`);
+const sagaPanel = new Panel('saga', 'sagas', Source.LEADER, async (read, panel) => {
+  const saga = await read(pathOf('/v1/saga', {name: panel.names[0], id: panel.names[1]}));
+  panel.note('');
   const time = text => text && new Date(text).toLocaleString();
   const failures = saga.failures ? `, after ${number(saga.failures)} failed ${saga.failures === 1 ? 'attempt' : 'attempts'}` : '';
   panel.fill(saga.steps.map((step, index) => ({

@@ -1,7 +1,6 @@
-// The panel of one key: its value, its earlier revisions, and the editor. Each write is a compare-and-set.
-/* global Panel, SAGA_PREFIX, TIMEOUT_MILLIS, bytesOf, duration, element, hex, isText, keyList, mayWrite, number, previewOf, printable,
-   request, show, showDiff */
-/* exported newKey, openKey */
+// The panel of one key: its value and its earlier revisions.
+/* global Panel, SAGA_PREFIX, Source, bytesOf, cluster, duration, element, hex, isText, mayLeaveDraft, mayWrite, number, previewOf, setDraft,
+   show, showDiff */
 'use strict';
 
 const REVISIONS_AT_ONCE = 5;
@@ -18,9 +17,11 @@ class Key {
   selected;
   // The revision whose value is on the page.
   shown;
-  // The number of the current revision, as the page shows it.
-  seenRevision;
-  // The write that the reader prepares: {revision} that it expects, with {isDelete} or {newline}.
+  // The editor's first revision, if the diff on the page starts there.
+  shownBase;
+  // The current revision, as the page shows it.
+  seen;
+  // The write that the reader prepares; see setDraft.
   draft;
   wantedRevisions = REVISIONS_AT_ONCE;
   // After a write, this node's own state may not have it yet.
@@ -33,7 +34,7 @@ class Key {
 
   // The key in the state at a revision, or in the current one for 0. A list, unlike /v1/key, can return just the start of a value.
   async #read(read, at, valueBytes = 200) {
-    const consistency = this.needsFreshRead ? 'linearizable' : 'local';
+    const consistency = this.needsFreshRead && cluster.hasLeader ? 'linearizable' : 'local';
     const {keys: [found]} = await read(
       `/v1/keys?prefix=${encodeURIComponent(this.name)}&limit=1&revision=${at}&valueBytes=${valueBytes}&consistency=${consistency}`);
     return found?.key === this.name ? {...found, at} : undefined;
@@ -57,7 +58,7 @@ class Key {
       found = await this.#read(read, 0, MAX_VALUE_BYTES);
     }
     this.needsFreshRead = false;
-    const current = found && Object.assign(known.get(found.revision) ?? found, {remainingMillis: found.remainingMillis});
+    const current = found && Object.assign(known.get(found.revision) ?? found, {remainingMillis: found.remainingMillis, readAt: Date.now()});
     const revisions = [];
     for (let each = current; each?.revision && revisions.length < this.wantedRevisions; each = each.previous) {
       revisions.push(each);
@@ -86,12 +87,39 @@ class Key {
   }
 }
 
-const keyPanel = new Panel('key', 'keys-prefix', async (read, panel) => {
+class KeyPanel extends Panel {
+  item = new Key();
+
+  mayLeave() {
+    return mayLeaveDraft();
+  }
+
+  reset() {
+    this.item = new Key(this.names[0]);
+    super.reset();
+    setDraft(this.item, undefined);
+  }
+
+  // The draft stays, also if another user signs in.
+  clear() {
+    super.clear();
+    Object.assign(this.item, {current: undefined, selected: undefined, seen: undefined});
+    showValue(this.item);
+    show(element('key-summary'), '');
+    element('key-older').hidden = true;
+    showButtons(this.item);
+  }
+}
+
+const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel) => {
   const key = panel.item;
-  if (key.name === undefined) return;
   const revisions = await key.update(read);
   const chosen = key.selected ?? key.current;
-  if (chosen !== key.shown) showValue(key, chosen, await key.whole(read, chosen), await key.whole(read, chosen?.previous));
+  // The editor needs all changes since it opened, not only the last one.
+  const base = !key.selected && key.draft?.base?.revision < chosen?.revision ? key.draft.base : undefined;
+  if (chosen !== key.shown || base !== key.shownBase) {
+    showValue(key, chosen, await key.whole(read, chosen), base ?? await key.whole(read, chosen?.previous), base);
+  }
   panel.fill(revisions.map(revision => ({
     key: revision.revision,
     cells: [
@@ -104,7 +132,7 @@ const keyPanel = new Panel('key', 'keys-prefix', async (read, panel) => {
   const beyond = revisions.at(-1)?.previous;
   element('key-older').hidden = !beyond?.revision;
   panel.note(beyond === COMPACTED ? 'This node no longer has earlier revisions.' : '');
-  key.seenRevision = key.current?.revision;
+  key.seen = key.current;
   showSummary(key, chosen);
   showButtons(key);
 });
@@ -130,14 +158,15 @@ function dumpOf(bytes) {
   return lines.join('\n');
 }
 
-function showValue(key, chosen, whole, previous) {
+function showValue(key, chosen, whole, previous, base) {
   key.shown = chosen;
+  key.shownBase = base;
   element('key-value').hidden = !whole?.valueBytes;
   show(element('key-value'), !whole ? '' : isText(whole) ? whole.value : dumpOf(bytesOf(whole)));
   const hasDiff = Boolean(whole && previous && isText(whole) && isText(previous));
   element('key-changes').hidden = !hasDiff;
   if (hasDiff) {
-    show(element('key-diff-title'), `Changes from revision ${previous.revision} to ${whole.revision}`);
+    show(element('key-diff-title'), `Changes ${base ? 'since you began to edit, ' : ''}from revision ${previous.revision} to ${whole.revision}`);
     showDiff(element('key-diff'), previous.value, whole.value);
   }
 }
@@ -175,134 +204,6 @@ function showButtons(key) {
   element('key-delete').hidden = Boolean(draft) || !current || shown !== current || !mayWrite(key.name) || key.name.startsWith(SAGA_PREFIX);
 }
 
-// ---- writing -------------------------------------------------------------------------------------------------------
-
-function openKey(name, opener) {
-  if (!mayLeaveDraft()) return false;
-  const key = new Key(name);
-  keyPanel.open(name ?? '(new)', key, opener);
-  showValue(key);
-  show(element('key-summary'), '');
-  element('key-older').hidden = true;
-  setDraft(key, undefined);
-  return true;
-}
-
-function hasUnsavedText() {
-  const draft = keyPanel.item?.draft;
-  return !element('key').hidden && draft?.text !== undefined && draft.text !== element('key-text').value;
-}
-
-function mayLeaveDraft() {
-  return !hasUnsavedText() || confirm('Discard the value that you have not saved?');
-}
-
-keyPanel.mayClose = mayLeaveDraft;
-
-function newKey(prefix, opener) {
-  if (!openKey(undefined, opener)) return;
-  setDraft(keyPanel.item, {text: '', newline: '\n'});
-  element('key-new-name').value = prefix;
-  element('key-new-name').focus();
-}
-
-function setDraft(key, draft) {
-  key.draft = draft;
-  element('key-editor').hidden = !draft;
-  element('key-new').hidden = key.name !== undefined;
-  element('key-new-name').disabled = key.name !== undefined;
-  element('key-text').hidden = Boolean(draft?.isDelete);
-  element('key-text').value = draft?.text ?? '';
-  show(element('key-save'), draft?.isDelete ? 'Delete this key' : 'Save');
-  show(element('key-problem'), '');
-  showButtons(key);
-}
-
-// By the names under which Spring applications import YAML. A key named data, as in Consul, may also hold properties.
-function looksLikeYaml(name, text) {
-  return /\.ya?ml$/i.test(name) || /(^|\/)data(-[^/]+)?$/.test(name) && /^[\w.-]+:(\s|$)/m.test(text);
-}
-
-function write(name, {revision, isDelete, newline, sentText, invalidText}, remainingMillis) {
-  const send = (method, path, fields) => request(path, {
-    method, headers: {'Content-Type': 'application/json'}, body: JSON.stringify(fields), signal: AbortSignal.timeout(TIMEOUT_MILLIS),
-  });
-  if (isDelete) return send('POST', '/v1/transaction', {when: [{key: name, hasRevision: revision}], then: [{delete: name}]});
-  return send('PUT', `/v1/key?name=${encodeURIComponent(name)}`, {
-    value: sentText.replaceAll('\n', newline),
-    ...sentText !== invalidText && looksLikeYaml(name, sentText) && {checkYaml: true},
-    ...revision === undefined ? {expectAbsent: true} : {expectRevision: revision},
-    ...remainingMillis !== undefined && {ttl: `${Math.floor(remainingMillis / 1000)}s${Math.max(1, remainingMillis) % 1000}ms`},
-  });
-}
-
-// The draft stays, so that no typing is lost.
-function showFailure(key, failure) {
-  const {draft} = key;
-  let problem = `Nothing was changed: ${failure.message}`;
-  if (failure.status === undefined || failure.status >= 500 && failure.status !== 503 && failure.status !== 507) {
-    problem = 'The change may or may not have been made: there was no response in time. Check the value, or try again, which is safe.';
-  } else if (failure.code === 'not_yaml') {
-    draft.invalidText = draft.sentText;
-    problem = `Nothing was saved: ${failure.message}. Correct it, or save again to store it as it is.`;
-  } else if (failure.code === 'mismatch' && key.name === undefined) {
-    problem = 'Nothing was changed: this key already exists.';
-  } else if (failure.code === 'mismatch' && draft.isDelete) {
-    setDraft(key, undefined);
-    problem = 'Nothing was deleted: the key has changed meanwhile.';
-  } else if (failure.code === 'mismatch') {
-    draft.revision = failure.revision;
-    show(element('key-save'), 'Save anyway');
-    problem = failure.revision === undefined ? 'Nothing was saved: the key was deleted meanwhile.'
-      : `Nothing was saved: the key was changed meanwhile. Revision ${failure.revision} is shown below, and your text is still here.`;
-  }
-  show(element('key-problem'), problem);
-}
-
-element('key-editor').addEventListener('submit', async event => {
-  event.preventDefault();
-  const key = keyPanel.item;
-  const {draft} = key;
-  if (draft.isInFlight) return;
-  const name = key.name ?? element('key-new-name').value;
-  draft.isInFlight = true;
-  draft.sentText = element('key-text').value;
-  const failure = await write(name, draft, key.current?.remainingMillis).then(() => undefined, reason => reason);
-  draft.isInFlight = false;
-  keyList.refresh();
-  // The reader has gone on to something else.
-  if (keyPanel.item !== key || key.draft !== draft) return;
-  if (failure) {
-    showFailure(key, failure);
-  } else {
-    key.name = name;
-    show(element('key-name'), printable(name));
-    setDraft(key, undefined);
-    element('key-title').focus();
-  }
-  key.selected = undefined;
-  key.needsFreshRead = !failure || failure.code === 'mismatch';
-  keyPanel.refresh();
-});
-
-element('key-edit').addEventListener('click', () => {
-  const key = keyPanel.item;
-  const {value} = key.shown;
-  setDraft(key, {revision: key.seenRevision, text: value.replaceAll('\r\n', '\n'), newline: value.includes('\r\n') ? '\r\n' : '\n'});
-  element('key-text').focus();
-});
-
-element('key-delete').addEventListener('click', () => {
-  setDraft(keyPanel.item, {revision: keyPanel.item.shown.revision, isDelete: true});
-  element('key-cancel').focus();
-});
-
-element('key-cancel').addEventListener('click', () => {
-  setDraft(keyPanel.item, undefined);
-  if (keyPanel.item.name === undefined) element('key-close').click();
-  else element('key-title').focus();
-});
-
 element('key-older').addEventListener('click', () => {
   keyPanel.item.wantedRevisions += REVISIONS_AT_ONCE;
   keyPanel.refresh();
@@ -316,8 +217,4 @@ element('key-download').addEventListener('click', () => {
   link.download = name.split('/').at(-1) || 'value';
   link.click();
   URL.revokeObjectURL(link.href);
-});
-
-addEventListener('beforeunload', event => {
-  if (hasUnsavedText()) event.preventDefault();
 });

@@ -123,12 +123,18 @@ class HttpUsersTest {
     }
 
     @Test
-    void onlyProbesAreOpenToAClientWithoutCredentials() {
+    void onlyProbesAndTheFilesOfTheConsoleAreOpenToAClientWithoutCredentials() {
         assertThat(port.routes()).hasSizeGreaterThan(8).allSatisfy(route -> {
             if (route.equals("GET /livez") || route.equals("GET /readyz")) {
                 // A busy node is not always ready within the time of a probe.
                 await().atMost(JarProcess.PATIENCE).until(() -> send(route).statusCode() == 200);
+            } else if (route.matches("GET /|GET /console.*")) {
+                assertThat(send(route).statusCode()).isEqualTo(200);
             } else {
+                HttpResponse<String> forConsole = send(route, "Balsa-Console", "true");
+                assertThat(forConsole.statusCode()).isEqualTo(401);
+                assertThat(forConsole.headers().allValues("www-authenticate"))
+                        .containsExactly("Bearer realm=\"Balsa\"");
                 HttpResponse<String> answer = send(route);
                 assertThat(answer.statusCode()).isEqualTo(401);
                 assertThat(answer.headers().allValues("www-authenticate"))

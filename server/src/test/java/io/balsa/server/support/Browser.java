@@ -116,6 +116,11 @@ public final class Browser implements AutoCloseable {
         send("POST", session + "/url", Map.of("url", url));
     }
 
+    /** Loads the page again, and waits until it is loaded. */
+    public void reload() {
+        send("POST", session + "/refresh", Map.of());
+    }
+
     /** Runs the body of a function in the page, and returns its result. */
     public Object run(String script) {
         return send("POST", session + "/execute/sync", Map.of("script", script, "args", List.of()));
@@ -141,6 +146,30 @@ public final class Browser implements AutoCloseable {
                 + ")].find(button => button.offsetParent && button.textContent === " + JsonWriter.write(text)
                 + "); found?.click(); return Boolean(found)";
         await("the button " + text).atMost(JarProcess.PATIENCE).until(() -> (Boolean) run(click));
+    }
+
+    /** Clicks twice with the mouse, at the place that an element has now, and runs an action in between. */
+    public void doubleClick(String selector, Runnable between) {
+        List<?> place = (List<?>) run("const target = document.querySelector(" + JsonWriter.write(selector)
+                + "); target.scrollIntoView({block: 'nearest'}); const box = target.getBoundingClientRect();"
+                + " return [Math.round(box.x + box.width / 2), Math.round(box.y + box.height / 2)]");
+        clickAt(place, 1);
+        between.run();
+        clickAt(place, 2);
+    }
+
+    private void clickAt(List<?> place, int count) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            command(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", place.get(0), "y", place.get(1), "button", "left", "clickCount", count));
+        }
+    }
+
+    /** Whether all of an element is within the window. */
+    public boolean isInView(String selector) {
+        return (Boolean) run("const box = document.querySelector(" + JsonWriter.write(selector)
+                + ").getBoundingClientRect(); return box.height > 0 && box.top >= 0 && box.bottom <= innerHeight + 1");
     }
 
     /** Replaces the text of an input, as a paste does. */

@@ -5,6 +5,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Holders;
 import io.balsa.statemachine.client.features.ClusterUsers;
 import io.balsa.statemachine.client.features.DetachedLeases;
+import io.balsa.statemachine.client.features.LockPages;
 import io.balsa.statemachine.client.features.ServiceParts;
 import io.balsa.statemachine.client.parked.KeyWatchLoop;
 import io.balsa.statemachine.session.Counters;
@@ -114,6 +115,12 @@ public final class SessionlessClient implements StateClient {
     }
 
     @Override
+    public CompletableFuture<List<LockInfo>> lockPageAsync(
+            String prefix, String after, int limit, boolean onlyWithWaiters) {
+        return session.engine().deliver(LockPages.read(session.engine(), prefix, after, limit, onlyWithWaiters));
+    }
+
+    @Override
     public CompletableFuture<List<LockInfo>> locksAsync(String prefix) {
         return session.locks().listAsync(prefix);
     }
@@ -164,6 +171,12 @@ public final class SessionlessClient implements StateClient {
     public CompletableFuture<ServicePage> servicePageAsync(
             String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
         return session.engine().deliver(ServiceParts.page(session.engine(), name, after, limit, consistency));
+    }
+
+    @Override
+    public CompletableFuture<ServicePage> unhealthyServicePageAsync(
+            String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
+        return session.engine().deliver(ServiceParts.unhealthyPage(session.engine(), name, after, limit, consistency));
     }
 
     @Override

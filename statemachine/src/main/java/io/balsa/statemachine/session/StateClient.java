@@ -122,6 +122,20 @@ public interface StateClient extends TransactionClient, AutoCloseable {
         return all.subList(0, Math.min(most, all.size()));
     }
 
+    /**
+     * Reads one page of {@link #locks}, for a caller that can't hold the whole list. Only the last page has fewer locks
+     * than the limit.
+     *
+     * @param after the last name of the previous page; empty for the first page
+     * @param limit the maximum number of locks, at least 1
+     * @param onlyWithWaiters whether to leave out the locks for which no client waits
+     */
+    default CompletableFuture<List<LockInfo>> lockPageAsync(
+            String prefix, String after, int limit, boolean onlyWithWaiters) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this client can't list locks in pages"));
+    }
+
     /** Like {@link #locks}. */
     CompletableFuture<List<LockInfo>> locksAsync(String prefix);
 
@@ -177,6 +191,13 @@ public interface StateClient extends TransactionClient, AutoCloseable {
      * @param limit the maximum number of instances, at least 1
      */
     default CompletableFuture<ServicePage> servicePageAsync(
+            String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this client can't list services in pages"));
+    }
+
+    /** Like {@link #servicePageAsync}, with only the instances whose {@link RegisteredService#status} is unhealthy. */
+    default CompletableFuture<ServicePage> unhealthyServicePageAsync(
             String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this client can't list services in pages"));

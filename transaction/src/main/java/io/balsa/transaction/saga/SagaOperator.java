@@ -49,10 +49,26 @@ public final class SagaOperator {
 
     /** Like {@link #listAsync}, but {@link SagaInfo#input} and {@link SagaInfo#data} are empty, so that the list takes little memory. */
     public CompletableFuture<List<SagaInfo>> listWithoutDataAsync(String name, boolean withEnded, int most) {
-        return listAsync(name, withEnded, most, record -> record.toBuilder()
-                .clearInput()
-                .clearData()
-                .build());
+        return listAsync(name, withEnded, most, SagaOperator::withoutData);
+    }
+
+    /**
+     * Reads one page of the sagas that have not ended: those that wait for a human first, and then by name and id.
+     *
+     * @param prefix of {@code name/id}, such as {@code ord} or {@code order/47}; empty for all sagas
+     * @param after the {@link SagaPage#cursor} of the previous page; empty for the first page
+     * @param limit the maximum number of sagas, at least 1
+     * @param onlyWaiting whether to list only those that wait for a human
+     */
+    public CompletableFuture<SagaPage> pageAsync(String prefix, String after, int limit, boolean onlyWaiting) {
+        if (limit <= 0) {
+            throw new IllegalArgumentException("the limit must be positive, not " + limit);
+        }
+        return new SagaSearch(store, prefix, after, limit).run(onlyWaiting, SagaOperator::withoutData);
+    }
+
+    private static SagaRecord withoutData(SagaRecord record) {
+        return record.toBuilder().clearInput().clearData().build();
     }
 
     /** Reads one definition after the other, and keeps only the first sagas, so that its memory does not grow with the definitions. */

@@ -218,15 +218,19 @@ final class SagaStore {
     }
 
     /** Adds the records with these ids. Some may have been deleted meanwhile. */
-    private CompletableFuture<List<SagaRecord>> records(
-            String saga, List<String> ids, int from, UnaryOperator<SagaRecord> kept, List<SagaRecord> found) {
+    <T> CompletableFuture<List<SagaRecord>> records(
+            List<T> ids,
+            Function<T, CompletableFuture<Optional<Stored>>> read,
+            int from,
+            UnaryOperator<SagaRecord> kept,
+            List<SagaRecord> found) {
         if (from == ids.size()) {
             return CompletableFuture.completedFuture(found);
         }
         int to = Math.min(ids.size(), from + RECORDS_AT_ONCE);
-        return together(ids.subList(from, to), id -> read(saga, id)).thenCompose(batch -> {
+        return together(ids.subList(from, to), read).thenCompose(batch -> {
             batch.forEach(stored -> stored.map(Stored::record).map(kept).ifPresent(found::add));
-            return records(saga, ids, to, kept, found);
+            return records(ids, read, to, kept, found);
         });
     }
 
@@ -243,7 +247,7 @@ final class SagaStore {
                         .distinct()
                         .limit(most)
                         .toList())
-                .thenCompose(ids -> records(saga, ids, 0, kept, new ArrayList<>()));
+                .thenCompose(ids -> records(ids, id -> read(saga, id), 0, kept, new ArrayList<>()));
     }
 
     /** The same, and then the first of all records. */

@@ -1,10 +1,8 @@
 package io.balsa.server.http.api;
 
-import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.http.Api;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.ApiRequest;
@@ -14,21 +12,16 @@ import io.balsa.server.http.Page;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.LockJson;
 import io.balsa.server.json.MemberJson;
-import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.LockInfo;
-import io.balsa.statemachine.session.RegisteredService;
-import io.balsa.statemachine.session.ServiceInstance;
-import io.balsa.statemachine.session.ServicePage;
-import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.StateClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -63,13 +56,10 @@ public final class HttpApi {
             new Api.Shown("/v1/health", Inputs.NONE.optional("survives", "report"), new HealthPage()),
             list(
                     "/v1/locks",
-                    Inputs.NONE.optionalOrEmpty("prefix"),
-                    (node, client, request) -> locks(client, request.parameter("prefix", ""))),
+                    Inputs.NONE.optionalOrEmpty("prefix", "after").optional("withWaiters"),
+                    (node, client, request) -> locks(client, request)),
             list("/v1/lock", Inputs.of("name"), (node, client, request) -> lock(client, request.parameter("name"))),
-            list(
-                    "/v1/services",
-                    Inputs.NONE.optional("name", "tag", "version", "healthyOnly", "consistency"),
-                    HttpApi::services),
+            list("/v1/services", ServiceSearch.INPUTS, ServiceSearch::page),
             PrometheusPage.ROUTE,
             page("/v1/leaders", Inputs.NONE, (node, client, request) -> LeadersPage.of(node)));
 
@@ -119,11 +109,29 @@ public final class HttpApi {
                 .with("excluded", status.exclusion().map(Exclusion::detail).orElse(null));
     }
 
-    private static Map<String, Object> locks(StateClient client, String prefix) {
-        List<LockInfo> locks = client.locks(prefix, MOST + 1);
+    private static Map<String, Object> locks(StateClient client, ApiRequest request) {
+        List<LockInfo> locks = client.lockPageAsync(
+                        request.parameter("prefix", ""),
+                        request.parameter("after", ""),
+                        MOST + 1,
+                        request.isTrue("withWaiters"))
+                .join();
+        return listed("locks", locks, LockJson::listed, LockInfo::name);
+    }
+
+    /**
+     * A page of a list.
+     *
+     * @param found more than {@link #MOST} if another page follows
+     * @param cursor gives the parameter {@code after} of the page that follows an item
+     */
+    static <T> Map<String, Object> listed(
+            String field, List<T> found, Function<T, Map<String, Object>> json, Function<T, String> cursor) {
+        boolean more = found.size() > MOST;
         return new JsonObject()
-                .with("locks", first(locks).stream().map(LockJson::listed).toList())
-                .with("more", locks.size() > MOST);
+                .with(field, first(found).stream().map(json).toList())
+                .with("more", more)
+                .withPresent("last", more ? Optional.of(cursor.apply(found.get(MOST - 1))) : Optional.empty());
     }
 
     private static Map<String, Object> lock(StateClient client, String name) {
@@ -138,30 +146,6 @@ public final class HttpApi {
                 first(lock.waiters()),
                 lock.waiterCount(),
                 lock.version()));
-    }
-
-    private static Map<String, Object> services(CoordinationNode node, StateClient client, ApiRequest request) {
-        String name = request.parameter("name", Services.ALL);
-        String tag = request.parameter("tag", "");
-        InstanceFilter filter = InstanceFilter.any()
-                .withTags(tag.isEmpty() ? List.of() : List.of(tag))
-                .withVersion(request.parameter("version", ""))
-                .withHealthyOnly(request.isTrue("healthyOnly"));
-        ReadConsistency consistency = HttpValues.consistency(request, ListConsistency.ofService(node, name));
-        List<RegisteredService> services = new ArrayList<>();
-        Optional<ServiceInstance> last = Optional.empty();
-        do {
-            ServicePage page =
-                    client.servicePageAsync(name, last, MOST + 1, consistency).join();
-            consistency = ListConsistency.after(consistency);
-            page.services().stream()
-                    .filter(service -> filter.matches(service.instance().withStatus(service.status())))
-                    .forEach(services::add);
-            last = page.more() ? Optional.of(page.last()) : Optional.empty();
-        } while (last.isPresent() && services.size() <= MOST);
-        return new JsonObject()
-                .with("services", first(services).stream().map(ServiceJson::of).toList())
-                .with("more", services.size() > MOST);
     }
 
     private static <T> List<T> first(List<T> all) {

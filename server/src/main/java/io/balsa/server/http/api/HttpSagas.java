@@ -16,6 +16,7 @@ import io.balsa.transaction.saga.SagaOperator;
 import io.balsa.transaction.saga.SagaRefusedException;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -28,7 +29,7 @@ final class HttpSagas {
                     "GET",
                     "/v1/sagas",
                     false,
-                    Inputs.NONE.optionalOrEmpty("name").optional("all"),
+                    Inputs.NONE.optionalOrEmpty("name", "prefix", "after").optional("all", "waitingOnly"),
                     withCapacity(HttpApi.LIST_MEMORY_BYTES, HttpSagas::list)),
             new Served(
                     "GET",
@@ -45,22 +46,32 @@ final class HttpSagas {
     }
 
     private static CompletableFuture<Page> list(StateClient client, ApiRequest request) {
-        String all = request.parameter("all", "false");
-        if (!all.equals("true") && !all.equals("false")) {
-            throw ApiException.invalid("the parameter 'all' must be true or false, not '" + all + "'");
+        String name = request.parameter("name", "");
+        String prefix = request.parameter("prefix", "");
+        String after = request.parameter("after", "");
+        boolean waitingOnly = request.isTrue("waitingOnly");
+        SagaOperator operator = new SagaOperator(client);
+        if (request.isTrue("all")) {
+            if (!prefix.isEmpty() || !after.isEmpty() || waitingOnly) {
+                throw ApiException.invalid("all=true can't be combined with prefix, after or waitingOnly");
+            }
+            return operator.listWithoutDataAsync(name, true, HttpApi.MOST + 1)
+                    .thenApply(sagas -> listed(sagas, sagas.size() > HttpApi.MOST, Optional.empty()));
         }
-        return new SagaOperator(client)
-                .listWithoutDataAsync(request.parameter("name", ""), all.equals("true"), HttpApi.MOST + 1)
-                .thenApply(sagas -> {
-                    return Page.json(new JsonObject()
-                            .with(
-                                    "sagas",
-                                    sagas.stream()
-                                            .limit(HttpApi.MOST)
-                                            .map(SagaJson::listed)
-                                            .toList())
-                            .with("more", sagas.size() > HttpApi.MOST));
-                });
+        if (!name.isEmpty() && !prefix.isEmpty()) {
+            throw ApiException.invalid("name and prefix exclude each other");
+        }
+        return operator.pageAsync(name.isEmpty() ? prefix : name + "/", after, HttpApi.MOST, waitingOnly)
+                .thenApply(page -> listed(page.sagas(), page.cursor().isPresent(), page.cursor()));
+    }
+
+    private static Page listed(List<SagaInfo> sagas, boolean more, Optional<String> last) {
+        return Page.json(new JsonObject()
+                .with(
+                        "sagas",
+                        sagas.stream().limit(HttpApi.MOST).map(SagaJson::listed).toList())
+                .with("more", more)
+                .withPresent("last", last));
     }
 
     private static CompletableFuture<Page> show(StateClient client, ApiRequest request) {

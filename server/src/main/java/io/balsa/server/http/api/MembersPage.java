@@ -30,6 +30,7 @@ final class MembersPage {
                         .map(id -> {
                             Map<String, Object> member = MemberJson.of(id, status, node.metadata());
                             member.put("reachable", reachable.contains(id));
+                            member.remove("matchIndex");
                             lastIndex(id, status, own).ifPresent(last -> {
                                 member.put("matchIndex", last);
                                 if (status.role() == Role.LEADER) {
@@ -64,6 +65,8 @@ final class MembersPage {
         OptionalLong match = status.progress().stream()
                 .filter(progress -> progress.id().equals(id))
                 .mapToLong(MemberProgress::matchIndex)
+                // The leader has 0 for a member that it has not heard from, whatever that member's log has.
+                .filter(index -> index > 0)
                 .findFirst();
         return match.isEmpty() && id.equals(own.id()) ? OptionalLong.of(own.lastIndex()) : match;
     }

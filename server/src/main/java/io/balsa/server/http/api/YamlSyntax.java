@@ -5,11 +5,13 @@ import java.io.ByteArrayInputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
@@ -20,6 +22,7 @@ import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ScannerException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Checks that a value is YAML. It reads the parser's events and builds no tree, so nesting and aliases can't exhaust the stack or the heap. */
@@ -29,6 +32,8 @@ final class YamlSyntax {
 
     private final Deque<Parent> parents = new ArrayDeque<>();
     private final Set<Anchor> anchors = new HashSet<>();
+    /** The event before the current position; null at the start. */
+    private Event last;
 
     /** A mapping or a sequence that is being read. */
     private static final class Parent {
@@ -45,18 +50,48 @@ final class YamlSyntax {
 
     /** @throws ApiException for a syntax error, a duplicate key or an undefined alias */
     static void check(byte[] value) {
+        YamlSyntax syntax = new YamlSyntax();
         try {
             new Parse(LoadSettings.builder().build())
                     .parseInputStream(new ByteArrayInputStream(value))
-                    .forEach(new YamlSyntax()::read);
+                    .forEach(syntax::read);
         } catch (MarkedYamlEngineException e) {
-            throw invalid(e.getProblemMark().or(e::getContextMark), e.getProblem());
+            throw syntax.located(e);
         } catch (YamlEngineException e) {
             throw invalid(Optional.empty(), e.getMessage());
         }
     }
 
+    /** An unclosed quote is noticed only at the next quote or at the end, so the error leads to where it began. */
+    private ApiException located(MarkedYamlEngineException error) {
+        Optional<Mark> place = error.getProblemMark().or(error::getContextMark);
+        if (last instanceof ScalarEvent scalar
+                && (scalar.getScalarStyle() == ScalarStyle.DOUBLE_QUOTED
+                        || scalar.getScalarStyle() == ScalarStyle.SINGLE_QUOTED)
+                && lineOf(scalar.getStartMark()) < lineOf(place)
+                && lineOf(scalar.getEndMark()) == lineOf(place)) {
+            return invalid(
+                    scalar.getStartMark(),
+                    "the quote that begins here ends only in line " + lineOf(place) + ": " + error.getProblem());
+        }
+        // The context of a scanner's error is the start of the token that it could not finish.
+        if (error instanceof ScannerException
+                && error.getContextMark().isPresent()
+                && lineOf(error.getContextMark()) < lineOf(place)) {
+            return invalid(
+                    error.getContextMark(),
+                    error.getProblem() + " in line " + lineOf(place) + ", " + error.getContext() + " that begins here");
+        }
+        return invalid(place, error.getProblem());
+    }
+
+    /** Counted from 1; 0 if it is unknown. */
+    private static int lineOf(Optional<Mark> place) {
+        return place.map(mark -> mark.getLine() + 1).orElse(0);
+    }
+
     private void read(Event event) {
+        last = event;
         if (event instanceof DocumentStartEvent) {
             anchors.clear();
         } else if (event instanceof CollectionEndEvent) {
@@ -90,7 +125,11 @@ final class YamlSyntax {
     }
 
     private static ApiException invalid(Optional<Mark> place, String problem) {
-        String line = place.map(mark -> "line " + (mark.getLine() + 1) + ": ").orElse("");
-        return new ApiException(400, "not_yaml", "the value is not valid YAML: " + line + problem);
+        String line = place.map(mark -> "line " + lineOf(place) + ": ").orElse("");
+        return new ApiException(
+                400,
+                "not_yaml",
+                "the value is not valid YAML: " + line + problem,
+                place.isPresent() ? Map.of("line", lineOf(place)) : Map.of());
     }
 }

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Browsing and editing keys in the console, in a browser. Each test uses its own folder. */
 @Tag("slow")
@@ -117,7 +120,7 @@ class ConsoleKeysTest {
         awaitAll("#key-problem", "duplicate key 'a'");
         assertThat(stored("yaml/shop.yaml").text()).isEqualTo("a: 1\n");
 
-        browser.click("#key", "Save");
+        browser.click("#key", "Store invalid YAML");
         awaitAll("#key-value", "a: 2");
     }
 
@@ -173,14 +176,112 @@ class ConsoleKeysTest {
         values.put("race/key", "first");
         open("race/", "key");
         edit("mine");
-        long theirs = values.put("race/key", "theirs");
+        values.put("race/key", "first\nsecond");
+        long theirs = values.put("race/key", "first\nsecond\nthird");
+        browser.doubleClick("#key-save", () -> awaitAll("#key-problem", "Nothing was saved", "Revision " + theirs));
         browser.click("#key", "Save");
-        awaitAll("#key-problem", "Nothing was saved", "Revision " + theirs);
-        browser.awaitText("#key-value", "theirs"::equals);
-        assertThat(stored("race/key").text()).isEqualTo("theirs");
+        awaitAll("#key-problem", "Nothing was saved");
+        awaitAll("#key-diff", "+ second", "+ third");
+        assertThat(stored("race/key").revision()).isEqualTo(theirs);
 
-        browser.click("#key", "Save anyway");
+        browser.click("#key", "Overwrite revision " + theirs);
         browser.awaitText("#key-value", "mine"::equals);
+    }
+
+    @Test
+    void aYamlErrorIsInViewAndLeadsToItsLine() {
+        values.put("quote/a.yaml", "a: 1\n");
+        open("quote/", "a.yaml");
+        browser.resize(760, 400);
+        try {
+            browser.click("#key", "Edit");
+            for (String rest : List.of("c: 3\nd: 4\n", "c: 3\nd: \"four\"\n")) {
+                browser.fill("#key-text", "a: 1\nb: \"open\n" + rest);
+                browser.click("#key", "Save");
+                awaitAll("#key-problem", "not valid YAML: line 2");
+                assertThat(browser.isInView("#key-warning")).isTrue();
+                assertThat(browser.run("return document.activeElement.selectionStart"))
+                        .isEqualTo("a: 1\n".length());
+            }
+        } finally {
+            browser.resize(1280, 8_000);
+        }
+    }
+
+    /**
+     * The next write reaches the node. The page gets its response when a test calls {@code respond()}, or none on
+     * {@code lose()}.
+     */
+    private static void holdBackTheNextResponse() {
+        browser.run(
+                """
+                const real = fetch;
+                window.fetch = (url, options) => {
+                  if (!options.method) return real(url, options);
+                  window.fetch = real;
+                  const sent = real(url, options);
+                  return new Promise((resolve, reject) => {
+                    window.respond = () => sent.then(resolve);
+                    window.lose = () => sent.then(() => reject(new TypeError('lost')));
+                  });
+                };""");
+    }
+
+    @Test
+    void aSlowSaveIsShownAndKeepsLaterTyping() {
+        values.put("slow/key", "first");
+        open("slow/", "key");
+        edit("second");
+        holdBackTheNextResponse();
+        browser.click("#key", "Save");
+        awaitAll("#key-status", "Saving");
+        browser.fill("#key-text", "third");
+        browser.run("respond()");
+        awaitAll("#key-status", "The value is stored", "not saved yet");
+        assertThat(stored("slow/key").text()).isEqualTo("second");
+
+        browser.click("#key", "Save");
+        browser.awaitText("#key-value", "third"::equals);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"second", "typed later"})
+    void aRetryRecognizesItsOwnWriteWhoseResponseWasLost(String retried) {
+        values.put("lost/key", "first");
+        open("lost/", "key");
+        edit("second");
+        holdBackTheNextResponse();
+        browser.click("#key", "Save");
+        browser.run("lose()");
+        awaitAll("#key-problem", "may or may not");
+        browser.fill("#key-text", retried);
+        browser.click("#key", "Save");
+        awaitAll("#key-status", "The value is stored");
+        assertThat(stored("lost/key").text()).isEqualTo(retried);
+    }
+
+    @Test
+    void aNameWithATrailingSpaceNeedsConsentAndIsStillChecked() {
+        browser.click("#keys", "New key");
+        browser.fill("#key-new-name", "space/a.yaml ");
+        browser.fill("#key-text", "a: [");
+        browser.click("#key", "Save");
+        browser.click("#key", "Keep the white space");
+        awaitAll("#key-problem", "not valid YAML");
+        assertThat(values.get("space/a.yaml ")).isEmpty();
+    }
+
+    @Test
+    void aKeyThatHasExpiredBecomesPermanentOnlyWithConsent() {
+        values.put("expired/key", "first", Lifetime.of(Duration.ofDays(1)));
+        open("expired/", "key");
+        edit("mine");
+        values.delete("expired/key");
+        browser.click("#key", "Save");
+        awaitAll("#key-problem", "has expired", "it will never expire");
+        browser.click("#key", "Create a permanent key");
+        awaitAll("#key-status", "The value is stored");
+        assertThat(stored("expired/key").remaining()).isEmpty();
     }
 
     @Test
@@ -188,6 +289,10 @@ class ConsoleKeysTest {
         values.put("draft/key", "first");
         open("draft/", "key");
         edit("unsaved");
+        browser.run("window.confirm = () => false");
+        browser.click("#key", "Cancel");
+        assertThat(browser.run("return document.querySelector('#key-text').value"))
+                .isEqualTo("unsaved");
         for (boolean agrees : new boolean[] {false, true}) {
             browser.run("window.confirm = () => " + agrees);
             browser.click("#key", "Close");
@@ -208,6 +313,7 @@ class ConsoleKeysTest {
         browser.click("#key", "Save");
 
         browser.click("#key", "Delete…");
+        awaitAll("#key-problem", "Its history goes too");
         assertThat(stored("new/a&b +é").text()).isEqualTo("mine");
         values.put("new/a&b +é", "changed");
         browser.click("#key", "Delete this key");

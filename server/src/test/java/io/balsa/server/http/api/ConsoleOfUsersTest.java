@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a cluster with users and TLS, in a browser. Each test has its own port, since a browser keeps the password of one. */
+/**
+ * The console of a cluster with users and TLS, in a browser. Each test has its own port, since a port remembers
+ * passwords.
+ */
 @Tag("slow")
 @Tag("full")
 class ConsoleOfUsersTest {
@@ -40,6 +43,7 @@ class ConsoleOfUsersTest {
     private static Browser browser;
     private static CoordinationNode node;
     private static StateClient application;
+    private static String token;
 
     @BeforeAll
     static void start() {
@@ -59,6 +63,7 @@ class ConsoleOfUsersTest {
         users.addRole("editors", List.of(new Grant(Right.WRITE, "settings/shop/")));
         users.add("reader", Optional.of("secret"), Set.of("settings"), false);
         users.add("editor", Optional.of("secret"), Set.of("settings", "editors"), false);
+        token = users.addToken("editor", Optional.empty()).text();
         application.keyValues().put("settings/theme", "dark");
         application.keyValues().put("settings/shop/pool", "10");
         application.keyValues().put("secrets/key", "hidden");
@@ -87,9 +92,52 @@ class ConsoleOfUsersTest {
                 HttpApi.API,
                 Optional.of(tls));
         port.show(node);
-        browser.visit((usesTls ? "https://" : "http://") + user + ":secret@"
-                + port.addresses().get(0) + "/");
+        browser.visit((usesTls ? "https://" : "http://") + port.addresses().get(0) + "/");
+        signIn(user, "secret");
         return port;
+    }
+
+    private static void signIn(String user, String secret) {
+        browser.awaitText("body", text -> text.startsWith("Sign in to Balsa"));
+        browser.run("document.querySelector('#sign-in-name').value = '" + user + "'");
+        browser.fill("#sign-in-secret", secret);
+        browser.click("#sign-in", "Sign in");
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void aWrongPasswordIsExplainedAndAUserCanSignOut() {
+        try (Monitoring port = visit("nobody", true)) {
+            browser.awaitText("#sign-in-problem", text -> text.startsWith("You are not signed in: "));
+            signIn("root", "secret");
+            browser.awaitText("#user", "Signed in as root Sign out"::equals);
+            assertThat(browser.run(
+                            "return location.href + document.cookie + JSON.stringify([localStorage, sessionStorage])"))
+                    .asString()
+                    .endsWith("/[{},{}]");
+
+            browser.click("#user", "Sign out");
+            browser.awaitText("body", text -> text.startsWith("Sign in to Balsa"));
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void unsavedTextSurvivesANewSignInAndGetsNoKeystrokesMeanwhile() {
+        application.keyValues().put("settings/shop/draft", "first");
+        try (Monitoring port = visit("editor", true)) {
+            browser.click("#keys", "settings/shop/");
+            browser.click("#keys", "draft");
+            browser.click("#key", "Edit");
+            browser.fill("#key-text", "unsaved");
+            // As after a change of the password, without the time for which the port remembers the old one.
+            browser.run("user.authorization = 'Basic ' + btoa('editor:old')");
+            browser.awaitText("#sign-in-problem", text -> text.startsWith("Sign in again"));
+            browser.press("secret");
+            signIn("", token);
+            browser.click("#key", "Save");
+            browser.awaitText("#key-value", "unsaved"::equals);
+        }
     }
 
     @Test
@@ -105,7 +153,11 @@ class ConsoleOfUsersTest {
                     .doesNotContain("hidden", "no right", "New key", "Edit", "Delete");
 
             browser.fill("#keys-prefix", "secrets/");
-            browser.awaitText("#keys .failure", text -> text.startsWith("You have no right to see this: "));
+            browser.awaitText(
+                    "#keys .note", text -> text.startsWith("You may see only names that begin with settings/"));
+            assertThat(browser.text("main"))
+                    .contains("Locks")
+                    .doesNotContain("Sagas", "Partitions", "could not be read");
             assertThat(browser.text("#keys")).doesNotContain("hidden");
         }
     }
@@ -124,8 +176,7 @@ class ConsoleOfUsersTest {
             browser.click("#keys", "New key");
             browser.fill("#key-new-name", "settings/other");
             browser.click("#key", "Save");
-            browser.awaitText(
-                    "#key-problem", text -> text.matches("Nothing was changed: .*user editor may not write.*"));
+            browser.awaitText("#key-problem", text -> text.matches("Nothing was saved: .*user editor may not write.*"));
             assertThat(application.keyValues().get("settings/other")).isEmpty();
         }
     }

@@ -14,17 +14,20 @@ import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.transaction.saga.Saga;
 import io.balsa.transaction.saga.Sagas;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +141,8 @@ class ConsoleTest {
             browser.click("#groups", "outbox");
             awaitAll("#group", outbox.instanceId(), "4711", "<b>down</b>", "live");
         }
+        browser.awaitText("#group", text -> text.contains("unowned") && !text.matches("(?s).*(live|leaving).*"));
+        assertThat(browser.text("#group")).doesNotContain("assigned to");
     }
 
     @Test
@@ -153,6 +158,9 @@ class ConsoleTest {
         try (Sagas sagas = Sagas.on(session, saga)) {
             sagas.start(saga, "4711", "");
             awaitAll("#sagas", "console/4711", "waiting", "second", NASTY, "balsa saga retry");
+            browser.fill("#sagas-prefix", "console/48");
+            awaitAll("#sagas", "There are no sagas in flight with this prefix.");
+            browser.fill("#sagas-prefix", "console/4711");
             browser.click("#sagas", "console/4711");
             awaitAll("#saga", "1. first\tdone", "2. second", "waiting here, after 1 failed attempt", NASTY);
 
@@ -249,7 +257,7 @@ class ConsoleTest {
         assertThat(focused()).isEqualTo("locks-prefix");
         browser.press("keyboard-");
         browser.awaitText("#locks tbody", text -> text.startsWith("keyboard-1") && text.contains("keyboard-2"));
-        browser.press(Browser.TAB + Browser.TAB);
+        browser.press(Browser.TAB.repeat(3));
         assertThat(focused()).isEqualTo("keyboard-2");
         // The focus stays on the lock although the row before it goes.
         session.locks().release(grant.id());
@@ -264,18 +272,18 @@ class ConsoleTest {
         browser.press(Browser.ENTER);
         assertThat(focused()).isEqualTo("keyboard-2");
         browser.press(Browser.TAB);
-        assertThat(focused()).isEqualTo("services-name");
+        assertThat(focused()).isEqualTo("services-prefix");
         browser.press("no such service");
-        browser.awaitText("#services .note", "This service has no instances."::equals);
-        browser.press(Browser.TAB);
+        browser.awaitText("#services .note", "There are no services with this prefix."::equals);
+        browser.press(Browser.TAB.repeat(2));
         assertThat(focused()).isEqualTo("groups-prefix");
         browser.press("none");
-        browser.awaitText("#groups .note", "There is no partition group."::equals);
-        browser.press(Browser.TAB);
-        assertThat(focused()).isEqualTo("sagas-name");
+        browser.awaitText("#groups .note", "There are no groups with this prefix."::equals);
+        browser.press(Browser.TAB.repeat(2));
+        assertThat(focused()).isEqualTo("sagas-prefix");
         browser.press("none");
-        browser.awaitText("#sagas .note", "No saga is in flight."::equals);
-        browser.press(Browser.TAB);
+        browser.awaitText("#sagas .note", "There are no sagas in flight with this prefix."::equals);
+        browser.press(Browser.TAB.repeat(2));
         assertThat(focused()).isEqualTo("keys-prefix");
     }
 
@@ -324,8 +332,14 @@ class ConsoleTest {
             port.show(cluster.node(leader));
             try (StateClient client = cluster.node(leader).withoutSession(SessionOptions.defaults())) {
                 client.keyValues().put("still", "there");
+                client.registerServiceAsync(ServiceInstance.of("shop", "1", "10.0.0.9", 1), Duration.ofHours(1))
+                        .join();
+                client.acquireLockAsync(LockRequest.exclusive("job", Duration.ofHours(1)), Optional.empty())
+                        .join();
             }
-            browser.visit(pageOf(port));
+            browser.visit(pageOf(port) + "#lock=job&instance=shop&instance=1");
+            awaitAll("#lock", "holds it");
+            awaitAll("#instance", "healthy");
             assertHeadline("good", "Healthy: " + leader + " leads, 3 of 3 voters work, and the cluster survives 1");
             cluster.stop(missing.get(0));
             assertHeadline("bad", "Not healthy: " + leader + " leads, 2 of 3 voters work, and the cluster stops if");
@@ -340,10 +354,90 @@ class ConsoleTest {
                                     + " \\(127.*\\)\\. 2 of the 3 voters must run .* Start the missing nodes.*"));
             browser.awaitText("#keys tbody", text -> text.contains("there"));
             browser.awaitText("#leaders .note", text -> text.startsWith("There has been no leader for"));
-            // Those for locks end then, since each would wait for a leader.
-            browser.awaitText("#locks .note", text -> text.startsWith("There is no leader"));
+            for (String part : List.of("#locks", "#lock", "#services", "#instance", "#groups", "#sagas", "#keys")) {
+                assertOld(part);
+            }
+            assertThat(browser.text("#members .age")).isEmpty();
+            assertThat(browser.run("return document.title")).asString().startsWith("No leader");
+
+            // The reads that would wait for a leader end, also while the header is out of view.
+            browser.requests();
+            browser.resize(1280, 400);
+            browser.run("document.querySelector('#lock').scrollIntoView()");
+            String before = browser.text("#details");
+            browser.awaitText("#details", text -> !text.equals(before));
+            assertThat(browser.requests()).noneMatch(url -> url.matches(".*/v1/(lock|partition|saga).*"));
+            assertThat(browser.text("#banner")).contains("has no leader");
+            assertThat(browser.isInView("#banner")).isTrue();
         }
         visit();
+    }
+
+    private static void assertOld(String part) {
+        browser.awaitText(part + " .age", text -> text.startsWith("Not confirmed for at least"));
+        assertThat(browser.run("const part = document.querySelector('" + part
+                        + "'); return [...part.querySelectorAll('td.good')]"
+                        + ".every(cell => getComputedStyle(cell).color === getComputedStyle(part).color)"))
+                .isEqualTo(true);
+    }
+
+    @Test
+    @Tag("full")
+    void thePageOfANodeThatHasStoppedIsOldUntilItRespondsAgain() {
+        browser.awaitText("#health", text -> text.startsWith("Healthy"));
+        awaitAll("#members", "connected");
+        browser.run("window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('Failed to fetch'))");
+        awaitAll("#banner", "The node does not respond");
+        assertOld("#cluster");
+        assertOld("#members");
+        assertThat(browser.run("return document.title")).isEqualTo("No response – Balsa shop");
+
+        browser.run("window.fetch = realFetch");
+        browser.awaitText("#page", text -> !text.contains("Not confirmed") && !text.contains("does not respond"));
+    }
+
+    @Test
+    @Tag("full")
+    void aListHasPagesAndFiltersThatSurviveAReload() {
+        try (Session many = node.openSession(SessionOptions.defaults())) {
+            IntStream.range(100, 350)
+                    .mapToObj(i -> many.services()
+                            .registerAsync(ServiceInstance.of("paged-" + i, "i" + i, "10.0.0.9", 1)
+                                    .withStatus(i == 333 ? ServiceStatus.UNHEALTHY : ServiceStatus.HEALTHY)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            browser.fill("#services-prefix", "paged-");
+            browser.awaitText("#services tbody", text -> text.startsWith("paged-100") && text.contains("paged-199"));
+            browser.click("#services", "Next page");
+            awaitAll("#services", "paged-200", "paged-299", "Page 2.");
+            browser.run("document.querySelector('#services-urgent').click()");
+            browser.awaitText("#services tbody", text -> text.matches("paged-333\t[^\n]*unhealthy[^\n]*\\s*"));
+            browser.click("#services", "i333");
+
+            browser.reload();
+            awaitAll("#instance", "Instance paged-333/i333", "unhealthy");
+            browser.awaitText("#services tbody", text -> text.startsWith("paged-333"));
+            browser.fill("#services-prefix", "paged-1");
+            awaitAll("#services .note", "There are no unhealthy instances with this prefix.");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLongNameBreaksNoWordOfAnotherColumn() {
+        String name = "wide-" + "x".repeat(400);
+        session.services().register(ServiceInstance.of(name, "i1", "10.0.0.9", 8080));
+        browser.resize(760, 20_000);
+        browser.fill("#services-prefix", "wide-");
+        browser.awaitText("#services tbody", text -> text.startsWith(name));
+        assertThat(browser.run("return [...document.querySelector('#services tbody tr').cells]"
+                        + ".slice(2).filter(cell => {"
+                        + " const range = new Range(); range.selectNodeContents(cell);"
+                        + " return range.getClientRects().length > 1; }).length"))
+                .isEqualTo(0);
+        assertThat(browser.run(
+                        "const list = document.querySelector('#services'); return list.scrollWidth - list.clientWidth"))
+                .isEqualTo(0);
     }
 
     @Test
@@ -364,7 +458,7 @@ class ConsoleTest {
             }
             port.show(worker);
             browser.visit(pageOf(port));
-            awaitAll("#details", "It does not vote, so the cluster may still work");
+            awaitAll("#banner", "It does not vote, so the cluster may still work");
         }
         visit();
     }
@@ -451,32 +545,5 @@ class ConsoleTest {
         String before = browser.text("#details");
         browser.run("delete document.hidden; document.dispatchEvent(new Event('visibilitychange'));");
         browser.awaitText("#details", text -> !text.equals(before));
-    }
-
-    @Test
-    @Tag("full")
-    void aClusterWithUsersShowsWhatTheUserMaySee() throws IOException {
-        try (PortWithUsers port = new PortWithUsers()) {
-            browser.visit("http://reader:secret@" + port.address() + "/");
-            browser.awaitText("#summary", "n1 leads"::equals);
-            browser.awaitText("#members tbody", text -> text.contains("n1"));
-            browser.awaitText("#locks .failure", PortWithUsers.REFUSAL::equals);
-            String before = browser.text("#details");
-            browser.awaitText("#details", text -> !text.equals(before));
-            assertThat(port.requests())
-                    .filteredOn(path -> path.startsWith("/v1/locks"))
-                    .hasSize(1);
-
-            browser.run("document.querySelector('#locks-prefix').focus()");
-            browser.press("a");
-            browser.awaitText("#locks", text -> text.contains("There are no locks with this beginning."));
-            assertThat(browser.text("#locks")).doesNotContain("no right");
-            // The browser reports each refused request.
-            assertThat(browser.messages()).allMatch(message -> message.contains("/v1/locks"));
-            assertThat(browser.requests())
-                    .allMatch(url -> url.replace("reader:secret@", "").startsWith("http://" + port.address())
-                            || url.startsWith(pageOf(monitoring)));
-        }
-        visit();
     }
 }

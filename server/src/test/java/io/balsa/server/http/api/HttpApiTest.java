@@ -84,7 +84,7 @@ class HttpApiTest {
         assertThat(page("/console.js").body())
                 .contains("textContent")
                 .doesNotContain("innerHTML", "insertAdjacentHTML");
-        for (String script : List.of("details", "diff", "keys", "value")) {
+        for (String script : List.of("cluster", "details", "diff", "editor", "keys", "lists", "user", "value")) {
             assertThat(page("/console-" + script + ".js").body())
                     .contains("'use strict'")
                     .doesNotContain("innerHTML", "insertAdjacentHTML");

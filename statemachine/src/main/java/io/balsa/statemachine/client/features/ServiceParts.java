@@ -12,6 +12,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceList;
 import io.balsa.statemachine.session.ServiceListener;
 import io.balsa.statemachine.session.ServicePage;
+import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.StateClient;
 import java.util.List;
 import java.util.Optional;
@@ -81,11 +82,41 @@ public final class ServiceParts {
     /** See {@link StateClient#servicePageAsync}. */
     public static CompletableFuture<ServicePage> page(
             Engine engine, String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
+        return page(engine, name, after, limit, consistency, false);
+    }
+
+    /**
+     * See {@link StateClient#unhealthyServicePageAsync}. The server skips healthy instances only as far as that is
+     * quick.
+     */
+    public static CompletableFuture<ServicePage> unhealthyPage(
+            Engine engine, String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
+        return page(engine, name, after, limit, consistency, true).thenCompose(page -> {
+            List<RegisteredService> unhealthy = page.services().stream()
+                    .filter(service -> service.status() == ServiceStatus.UNHEALTHY)
+                    .toList();
+            return unhealthy.isEmpty() && page.more()
+                    ? unhealthyPage(engine, name, Optional.of(page.last()), limit, consistency)
+                    : CompletableFuture.completedFuture(new ServicePage(unhealthy, page.index(), page.more()));
+        });
+    }
+
+    private static CompletableFuture<ServicePage> page(
+            Engine engine,
+            String name,
+            Optional<ServiceInstance> after,
+            int limit,
+            ReadConsistency consistency,
+            boolean skipsHealthy) {
         if (limit <= 0) {
             throw new IllegalArgumentException("the limit must be positive, not " + limit);
         }
         String what = SessionServices.whatDiscover(name);
-        ListServices.Builder part = ListServices.newBuilder().setName(name).setInParts(true);
+        ListServices.Builder part = ListServices.newBuilder()
+                .setName(name)
+                .setInParts(true)
+                .setLimit(limit)
+                .setSkipHealthy(skipsHealthy);
         after.ifPresent(last -> part.setAfterName(last.name()).setAfterId(last.id()));
         return engine.read(consistency, query -> query.setListServices(part), what)
                 .thenApply(answer -> {

@@ -196,18 +196,9 @@ public final class SessionLocks implements Locks {
     }
 
     private CompletableFuture<LockList> page(String prefix, String afterName) {
-        String what = whatList(prefix);
-        return engine.read(
-                        ReadConsistency.LINEARIZABLE,
-                        query -> query.setListLocks(
-                                ListLocks.newBuilder().setPrefix(prefix).setAfterName(afterName)),
-                        what)
-                .thenApply(answer -> {
-                    if (!answer.hasLockList()) {
-                        throw Wire.unexpected(what, answer.getAnswerCase());
-                    }
-                    return answer.getLockList();
-                });
+        return LockPages.ask(
+                engine,
+                ListLocks.newBuilder().setPrefix(prefix).setAfterName(afterName).build());
     }
 
     private static String lastName(List<LockInfo> locks) {
@@ -227,7 +218,7 @@ public final class SessionLocks implements Locks {
         return hasMore;
     }
 
-    private static String whatList(String prefix) {
+    static String whatList(String prefix) {
         return prefix.isEmpty() ? "list all locks" : "list locks '" + prefix + "…'";
     }
 

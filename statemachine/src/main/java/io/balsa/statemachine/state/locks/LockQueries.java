@@ -27,6 +27,9 @@ public final class LockQueries {
     private static final int MAX_LISTED_HOLDERS = 10;
 
     private static final int MAX_LISTED_LOCKS = 1000;
+    /** Commands wait while a list is made. After so many skipped locks, a page is filled with whatever follows. */
+    private static final int MAX_SKIPPED_LOCKS = 10_000;
+
     private static final int MAX_COMPARED_LOCKS = 10_000;
 
     private final StateMachineLimits limits;
@@ -192,9 +195,14 @@ public final class LockQueries {
         String from = goesOn ? query.getAfterName() : query.getPrefix();
         LockList.Builder answer = LockList.newBuilder();
         long bytes = 0;
+        int skipped = 0;
         for (NamedLock lock : locks.from(from, !goesOn)) {
             if (!lock.name().startsWith(query.getPrefix())) {
                 break;
+            }
+            if (query.getSkipUncontended() && lock.waiterCount() == 0 && skipped < MAX_SKIPPED_LOCKS) {
+                skipped++;
+                continue;
             }
             LockState.Builder listed = stateOf(lock.name());
             fill(listed, lock);

@@ -1,0 +1,230 @@
+// The editor of a key. Each write is a compare-and-set. Save never overrides a warning: only the button within the warning does.
+/* global TIMEOUT_MILLIS, element, keyList, keyPanel, printable, request, show, showButtons */
+/* exported newKey */
+'use strict';
+
+// A draft has:
+// - base: the revision that was current when the editor opened; undefined for a new key
+// - revision: the one that the write expects; undefined if it expects no key
+// - text and newline, or isDelete
+// - acceptedText and acceptedName: what the reader wants to store despite a warning
+// - unresolved: the writes that have had no response, and so may have been applied
+function setDraft(key, draft) {
+  key.draft = draft && {revision: draft.base?.revision, unresolved: [], ...draft};
+  element('key-text').hidden = Boolean(draft?.isDelete);
+  element('key-text').value = draft?.text ?? '';
+  show(element('key-save'), draft?.isDelete ? 'Delete this key' : 'Save');
+  showEditor(key);
+  showStatus('');
+  showProblem('');
+}
+
+function showEditor(key) {
+  element('key-editor').hidden = !key.draft;
+  element('key-new').hidden = element('key-new-name').disabled = key.name !== undefined;
+  element('key-new-name').readOnly = element('key-save').disabled = Boolean(key.draft?.isInFlight);
+  showButtons(key);
+}
+
+function showStatus(text) {
+  show(element('key-status'), text);
+  if (text) element('key-status').scrollIntoView({block: 'nearest'});
+}
+
+// The override is {label, accept}: a button that accepts the problem, and saves.
+function showProblem(text, override) {
+  show(element('key-problem'), text);
+  element('key-warning').hidden = text === '';
+  element('key-override').hidden = !override;
+  show(element('key-override'), override?.label ?? '');
+  element('key-override').onclick = () => {
+    override.accept();
+    save();
+  };
+  if (text) element('key-warning').scrollIntoView({block: 'nearest'});
+}
+
+function hasUnsavedText() {
+  const {draft} = keyPanel.item;
+  return draft?.text !== undefined && draft.text !== element('key-text').value;
+}
+
+function mayLeaveDraft() {
+  if (keyPanel.item.draft?.isInFlight) return confirm('A save is in flight, and may still fail. Discard your text?');
+  return !hasUnsavedText() || confirm('Discard the value that you have not saved?');
+}
+
+function newKey(prefix, opener) {
+  if (!keyPanel.open([], opener)) return;
+  setDraft(keyPanel.item, {text: '', newline: '\n'});
+  element('key-new-name').value = prefix;
+  element('key-new-name').focus();
+}
+
+// By the names under which Spring applications import YAML. A key named data, as in Consul, may also hold properties.
+function looksLikeYaml(name, text) {
+  return /\.ya?ml$/i.test(name) || /(^|\/)data(-[^/]+)?$/.test(name) && /^[\w.-]+:(\s|$)/m.test(text);
+}
+
+// What is left of the TTL of a revision, as a field of a request.
+function ttlOf(revision) {
+  if (revision?.remainingMillis === undefined) return {};
+  const millis = Math.max(1, revision.remainingMillis - (Date.now() - revision.readAt));
+  return {ttl: `${Math.floor(millis / 1000)}s${millis % 1000}ms`};
+}
+
+function write({draft, current}, {name, text, value}) {
+  const send = (method, path, fields) => request(path, {
+    method, headers: {'Content-Type': 'application/json'}, body: JSON.stringify(fields), signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+  });
+  if (draft.isDelete) {
+    return send('POST', '/v1/transaction', {when: [{key: name, hasRevision: draft.revision}], then: [{delete: name}], otherwise: [{get: name}]});
+  }
+  return send('PUT', `/v1/key?name=${encodeURIComponent(name)}`, {
+    value,
+    ...text !== draft.acceptedText && looksLikeYaml(name.trim(), text) && {checkYaml: true},
+    ...draft.revision === undefined ? {expectAbsent: true} : {expectRevision: draft.revision, ...ttlOf(current ?? draft.base)},
+  });
+}
+
+// A mismatch may come from this draft's own write whose response was lost. Returns {revision} or {failure}.
+async function attempt(key, sent) {
+  const {draft} = key;
+  try {
+    return await write(key, sent);
+  } catch (failure) {
+    if (failure.code !== 'mismatch' || draft !== key.draft) return {failure};
+    if (draft.isDelete) return failure.results[0].exists ? {failure} : {};
+    if (!draft.unresolved.some(({name, value}) => name === sent.name && value === failure.value)) return {failure};
+    if (failure.value === sent.value) return {revision: failure.revision};
+    Object.assign(draft, {revision: failure.revision, unresolved: []});
+    return attempt(key, sent);
+  }
+}
+
+// Only the caret moves: the next keystroke would replace a selection.
+function goToLine(line) {
+  const area = element('key-text');
+  const start = area.value.split('\n').slice(0, line - 1).reduce((length, text) => length + text.length + 1, 0);
+  area.blur();
+  area.setSelectionRange(start, start);
+  area.focus();
+}
+
+// The draft stays, so that no typing is lost.
+function showFailure(key, sent, failure) {
+  const {draft} = key;
+  const nothing = draft.unresolved.length > 0 ? 'An earlier attempt may have been applied, but not this one'
+    : `Nothing was ${draft.isDelete ? 'deleted' : 'saved'}`;
+  if (failure.status === undefined || failure.status >= 500 && failure.status !== 503 && failure.status !== 507) {
+    draft.unresolved.push(sent);
+    showProblem('The change may or may not have been made: there was no response in time. Try again, which is safe.');
+  } else if (failure.code === 'not_yaml') {
+    if (failure.line && sent.text === element('key-text').value) goToLine(failure.line);
+    showProblem(`${nothing}: ${failure.message}.`, {label: 'Store invalid YAML', accept: () => Object.assign(draft, {acceptedText: sent.text})});
+  } else if (failure.code !== 'mismatch') {
+    showProblem(`${nothing}: ${failure.message}`);
+  } else if (key.name === undefined) {
+    showProblem(`${nothing}: this key already exists.`);
+  } else if (draft.isDelete) {
+    setDraft(key, undefined);
+    showProblem(`${nothing}: the key has changed meanwhile.`);
+  } else {
+    showConflict(draft, nothing, failure.revision);
+  }
+}
+
+function showConflict(draft, nothing, revision) {
+  const accept = () => Object.assign(draft, {revision});
+  if (revision !== undefined) {
+    showProblem(`${nothing}: the key was changed meanwhile. Revision ${revision} and all changes since you began are shown below.`
+      + ' Your text is still here: merge them into it first.', {label: `Overwrite revision ${revision}`, accept});
+  } else if (draft.base?.remainingMillis !== undefined) {
+    showProblem(`${nothing}: the key has expired or was deleted. If you create it again, it will never expire.`,
+      {label: 'Create a permanent key', accept});
+  } else {
+    showProblem(`${nothing}: the key was deleted meanwhile.`, {label: 'Create it again', accept});
+  }
+}
+
+function showSuccess(key, sent, revision) {
+  const {isDelete} = key.draft;
+  key.name = sent.name;
+  keyPanel.setNames([sent.name]);
+  if (sent.text === element('key-text').value) {
+    setDraft(key, undefined);
+    element('key-title').focus();
+    showStatus(isDelete ? 'The key is deleted.' : `The value is stored, as revision ${revision}.`);
+    return;
+  }
+  const kept = key.draft.revision === undefined ? {} : key.current;
+  Object.assign(key.draft, {base: {...kept, revision, value: sent.value}, revision, text: sent.text, unresolved: []});
+  showEditor(key);
+  showStatus(`The value is stored, as revision ${revision}. What you have typed since is not saved yet.`);
+}
+
+async function save() {
+  const key = keyPanel.item;
+  const {draft} = key;
+  if (draft.isInFlight) return;
+  const name = key.name ?? element('key-new-name').value;
+  const text = element('key-text').value;
+  const sent = {name, text, value: text.replaceAll('\n', draft.newline)};
+  if (key.name === undefined && name !== name.trim() && name !== draft.acceptedName) {
+    showProblem(`Nothing was saved: the name begins or ends with white space, so it is another key than "${printable(name.trim())}".`,
+      {label: 'Keep the white space', accept: () => Object.assign(draft, {acceptedName: name})});
+    return;
+  }
+  draft.isInFlight = true;
+  showEditor(key);
+  showProblem('');
+  showStatus(draft.isDelete ? 'Deleting…' : 'Saving…');
+  const {failure, revision} = await attempt(key, sent);
+  draft.isInFlight = false;
+  keyList.refresh();
+  // The reader has gone on to something else.
+  if (keyPanel.item !== key || key.draft !== draft) return;
+  showEditor(key);
+  showStatus('');
+  if (failure) showFailure(key, sent, failure);
+  else showSuccess(key, sent, revision);
+  key.selected = undefined;
+  key.needsFreshRead = !failure || failure.code === 'mismatch';
+  keyPanel.refresh();
+}
+
+element('key-editor').addEventListener('submit', event => {
+  event.preventDefault();
+  save();
+});
+
+// After the first click of a double click, another button may be under the pointer.
+element('key').addEventListener('click', event => {
+  if (event.detail < 2 || !event.target.matches('button:not(#key-older)')) return;
+  event.preventDefault();
+  event.stopPropagation();
+}, {capture: true});
+
+element('key-edit').addEventListener('click', () => {
+  const key = keyPanel.item;
+  const {value} = key.shown;
+  setDraft(key, {base: key.seen, text: value.replaceAll('\r\n', '\n'), newline: value.includes('\r\n') ? '\r\n' : '\n'});
+  element('key-text').focus();
+});
+
+element('key-delete').addEventListener('click', () => {
+  setDraft(keyPanel.item, {base: keyPanel.item.shown, isDelete: true});
+  element('key-cancel').focus();
+  showProblem('Delete this key? Its history goes too: you cannot restore an earlier revision here afterwards.');
+});
+
+element('key-cancel').addEventListener('click', () => {
+  if (!mayLeaveDraft()) return;
+  setDraft(keyPanel.item, undefined);
+  if (keyPanel.item.name === undefined) element('key-close').click();
+  else element('key-title').focus();
+});
+
+addEventListener('beforeunload', event => {
+  if (hasUnsavedText()) event.preventDefault();
+});

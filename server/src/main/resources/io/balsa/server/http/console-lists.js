@@ -1,0 +1,190 @@
+// The lists of locks, services, partition groups and sagas, and what they share with that of keys: filters and pages.
+/* global Part, Source, TYPING_MILLIS, duration, element, groupPanel, instancePanel, link, lockPanel, number, pathOf, prefixesFor, printable,
+   sagaPanel, shortened */
+/* exported SAGA_PREFIX */
+'use strict';
+
+const PAGE_ROWS = 100;
+// Balsa keeps its records of sagas and partition groups under these prefixes of keys.
+const SAGA_PREFIX = 'saga/';
+const GROUP_PREFIX = 'partition/';
+
+// A part that shows one page of what matches its filter. It is hidden from a user who may see none of it.
+class List extends Part {
+  #id;
+  #options;
+  // The parameter "after" of each page up to the current one.
+  #starts = [''];
+  #nextStart;
+
+  // `readable` returns the prefixes that the user may list. `load` gets the filter, and returns {rows, last, note}, with `last` if a page
+  // follows. `none` says that nothing exists, and `what` and `urgent` name the rows, and those that need attention.
+  constructor(id, source, options) {
+    super(id, source, (read, list) => list.#loadPage(read));
+    this.#id = id;
+    this.#options = options;
+    this.#control('prefix').form.addEventListener('submit', event => event.preventDefault());
+    this.#control('prefix').form.addEventListener('input', () => this.#filter(TYPING_MILLIS));
+    this.#control('next').addEventListener('click', () => {
+      if (this.#nextStart !== this.#starts.at(-1)) this.#turnTo([...this.#starts, this.#nextStart]);
+    });
+    this.#control('previous').addEventListener('click', () => this.#turnTo(this.#starts.length > 1 ? this.#starts.slice(0, -1) : ['']));
+    document.addEventListener('rightschange', () => {
+      element(id).hidden = options.readable().length === 0;
+      this.refresh();
+    });
+    link.follow(() => {
+      this.#control('prefix').value = link.get(id)[0] ?? '';
+      if (options.urgent) this.#control('urgent').checked = link.get(`${id}.only`).length > 0;
+      this.#starts = [''];
+      this.refresh();
+    });
+  }
+
+  #control(name) {
+    return element(`${this.#id}-${name}`);
+  }
+
+  showPrefix(prefix) {
+    this.#control('prefix').value = prefix;
+    this.#control('title').focus();
+    this.#filter(0);
+  }
+
+  #filter(delayMillis) {
+    link.set(this.#id, [this.#control('prefix').value].filter(Boolean));
+    link.set(`${this.#id}.only`, this.#control('urgent')?.checked ? ['attention'] : []);
+    this.#starts = [''];
+    this.#control('next').hidden = this.#control('previous').hidden = true;
+    this.refreshIn(delayMillis);
+  }
+
+  #turnTo(starts) {
+    this.#starts = starts;
+    // The button that had the focus may go.
+    this.#control('title').focus();
+    this.refresh();
+  }
+
+  clear() {
+    super.clear();
+    this.#control('next').hidden = this.#control('previous').hidden = true;
+  }
+
+  async #loadPage(read) {
+    const {readable, load, outside} = this.#options;
+    const filter = {prefix: this.#control('prefix').value, isUrgent: this.#control('urgent')?.checked, after: this.#starts.at(-1)};
+    const {rows, last, note} = readable().some(prefix => filter.prefix.startsWith(prefix)) ? await load(read, filter)
+      : outside?.(filter) ?? {rows: [], note: `You may see only names that begin with ${printable(readable().join(' or '))}. Type that above.`};
+    this.fill(rows);
+    this.#nextStart = last;
+    this.#control('next').hidden = last === undefined;
+    this.#control('previous').hidden = filter.after === '';
+    const page = last === undefined && filter.after === '' ? '' : `Page ${this.#starts.length}.`;
+    this.note([page, note ?? (rows.length === 0 && this.#whyEmpty(filter))].filter(Boolean).join(' '));
+  }
+
+  #whyEmpty({prefix, isUrgent, after}) {
+    const {what, urgent, none} = this.#options;
+    if (prefix === '' && !isUrgent && after === '') return none;
+    return `There are no ${after && 'further '}${isUrgent ? urgent : what}${prefix && ' with this prefix'}.`;
+  }
+}
+
+// The prefixes that the user may read among the keys below a root, without the root.
+function readableBelow(root) {
+  return prefixesFor('read', 'write').filter(prefix => prefix.startsWith(root) || root.startsWith(prefix)).map(prefix => prefix.slice(root.length));
+}
+
+new List('locks', Source.LEADER, {
+  what: 'locks',
+  urgent: 'locks with waiters',
+  none: 'No lock is held.',
+  readable: () => prefixesFor('read', 'lock'),
+  async load(read, {prefix, isUrgent, after}) {
+    const {locks, last} = await read(pathOf('/v1/locks', {prefix, after, withWaiters: isUrgent}));
+    const rows = locks.map(lock => ({
+      key: lock.name,
+      cells: [
+        {text: lock.name, action: event => lockPanel.open([lock.name], event.target)},
+        lock.holders[0].client + (lock.holderCount > 1 ? ` and ${lock.holderCount - 1} more` : ''),
+        {text: String(lock.holders[0].token), style: 'number'},
+        duration(lock.holders[0].heldMillis),
+        lock.waiterCount,
+      ],
+    }));
+    return {rows, last};
+  },
+});
+
+// As ServiceInstance.weight().
+function weightOf({metadata: {weight}}) {
+  return /^\+?\d+$/.test(weight) && Number(weight) <= 65_535 ? Number(weight) : 1;
+}
+
+function healthOf({status, checkFailure}) {
+  const why = checkFailure === undefined ? 'it says so itself' : `its check fails${checkFailure && `: ${checkFailure}`}`;
+  return {text: status === 'unhealthy' ? `${status}, ${why}` : status, style: {healthy: 'good', unhealthy: 'bad'}[status]};
+}
+
+new List('services', Source.REPLICA, {
+  what: 'services',
+  urgent: 'unhealthy instances',
+  none: 'No service is registered.',
+  readable: () => prefixesFor('read', 'register'),
+  async load(read, {prefix, isUrgent, after}) {
+    // The cluster grants the list of one service, or that of all.
+    const maySearch = prefixesFor('read', 'register').includes('');
+    const {services, last} = await read(
+      pathOf('/v1/services', {[maySearch ? 'prefix' : 'name']: prefix, after, unhealthyOnly: isUrgent, consistency: 'local'}));
+    const rows = services.map(service => ({
+      key: JSON.stringify([service.name, service.id]),
+      cells: [
+        service.name, {text: service.id, action: event => instancePanel.open([service.name, service.id], event.target)},
+        `${service.address}:${service.port}`, service.version, weightOf(service), healthOf(service),
+      ],
+    }));
+    return {rows, last, note: maySearch || rows.length > 0 ? undefined : 'Nothing matches. With your rights, type the whole name of a service.'};
+  },
+});
+
+new List('groups', Source.LEADER, {
+  what: 'groups',
+  urgent: 'groups with unowned or failing partitions',
+  none: 'There is no partition group.',
+  readable: () => readableBelow(GROUP_PREFIX),
+  async load(read, {prefix, isUrgent, after}) {
+    // The node lists all groups at once, and bounds their size.
+    const groups = (await read(pathOf('/v1/partitions', {prefix}))).groups
+      .filter(group => group.name > after && (!isUrgent || group.unowned + group.failing > 0));
+    const alarming = count => ({text: number(count), style: count > 0 ? 'bad' : ''});
+    const rows = groups.slice(0, PAGE_ROWS).map(group => ({
+      key: group.name,
+      cells: [
+        {text: group.name, action: event => groupPanel.open([group.name], event.target)},
+        number(group.count), number(group.liveInstances), alarming(group.unowned), alarming(group.failing), number(group.moves),
+      ],
+    }));
+    return {rows, last: groups.length > PAGE_ROWS ? rows.at(-1).key : undefined};
+  },
+});
+
+new List('sagas', Source.LEADER, {
+  what: 'sagas in flight',
+  urgent: 'waiting sagas',
+  none: 'No saga is in flight.',
+  readable: () => readableBelow(SAGA_PREFIX),
+  async load(read, {prefix, isUrgent, after}) {
+    const {sagas, last} = await read(pathOf('/v1/sagas', {prefix, after, waitingOnly: isUrgent}));
+    const rows = sagas.map(saga => ({
+      key: `${saga.name}/${saga.id}`,
+      cells: [
+        {text: `${saga.name}/${saga.id}`, action: event => sagaPanel.open([saga.name, saga.id], event.target)},
+        {text: saga.state, style: saga.state === 'waiting' ? 'bad' : ''}, saga.step ?? '',
+        new Date(saga.started).toLocaleString(), shortened(saga.error ?? saga.reason ?? ''),
+      ],
+    }));
+    const waits = sagas.some(saga => saga.state === 'waiting');
+    return {rows, last, note: waits ? 'A saga that is waiting needs a decision: balsa saga retry, or balsa saga compensate.' : undefined};
+  },
+});

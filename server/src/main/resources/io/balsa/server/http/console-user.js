@@ -1,0 +1,83 @@
+// Who is signed in. The credentials are only in this page's memory, so a reload signs out.
+/* global NO_RESPONSE, Part, TIMEOUT_MILLIS, element, printable, request, sentence, show, watchCluster */
+/* exported askToSignIn, prefixesFor, readUser */
+'use strict';
+
+const user = {
+  // The value of the header; undefined if the cluster has no users, or if the browser identifies the user, as with a certificate.
+  authorization: undefined,
+  // Undefined until the node has said it, and empty if the cluster has no users.
+  name: undefined,
+  // They only decide what the page offers: the cluster checks each request.
+  rights: undefined,
+  // While this holds, the page shows only the form, and sends no reads.
+  mustSignIn: false,
+};
+
+// The prefixes of the names for which the user has one of these rights. While they are not known, the cluster decides.
+function prefixesFor(...wanted) {
+  const prefixes = user.rights?.filter(({right}) => right === 'administer' || wanted.includes(right)).map(({prefix}) => prefix);
+  return [...new Set(prefixes ?? [''])].sort();
+}
+
+function setUser({name, rights}) {
+  if (name === user.name && JSON.stringify(rights) === JSON.stringify(user.rights)) return;
+  if (user.name !== undefined && name !== user.name) for (const part of Part.all) part.clear();
+  Object.assign(user, {name, rights});
+  show(element('user-name'), printable(name));
+  element('user').hidden = name === '';
+  document.dispatchEvent(new Event('rightschange'));
+}
+
+async function readUser(read) {
+  setUser(await read('/v1/user'));
+}
+
+function showSignIn(mustSignIn) {
+  user.mustSignIn = mustSignIn;
+  element('sign-in').hidden = !mustSignIn;
+  // What is hidden takes no keystrokes, and keeps its text.
+  element('page').hidden = mustSignIn;
+  // A page can't take back a certificate.
+  element('sign-out').hidden = user.authorization === undefined;
+}
+
+function askToSignIn(refusal) {
+  if (user.mustSignIn) return;
+  showSignIn(true);
+  document.title = 'Sign in – Balsa';
+  show(element('sign-in-reason'), sentence(refusal.message));
+  show(element('sign-in-problem'), user.name === undefined ? '' : 'Sign in again. Unsaved text is kept.');
+  // Not an input, since the reader may be in the middle of typing a value.
+  element(user.name === undefined ? 'sign-in-name' : 'sign-in-title').focus();
+}
+
+// Without a name, the secret is a token.
+function authorizationOf(name, secret) {
+  const bytes = text => String.fromCharCode(...new TextEncoder().encode(text));
+  return name === '' ? `Bearer ${bytes(secret.trim())}` : `Basic ${btoa(bytes(`${name}:${secret}`))}`;
+}
+
+element('sign-in-form').addEventListener('submit', async event => {
+  event.preventDefault();
+  const authorization = authorizationOf(element('sign-in-name').value, element('sign-in-secret').value);
+  element('sign-in-submit').disabled = true;
+  show(element('sign-in-problem'), '');
+  try {
+    const found = await request('/v1/user', {signal: AbortSignal.timeout(TIMEOUT_MILLIS)}, authorization);
+    user.authorization = authorization;
+    element('sign-in-secret').value = '';
+    showSignIn(false);
+    setUser(found);
+    element('cluster-title').focus();
+    watchCluster();
+    for (const part of Part.all) part.refresh();
+  } catch (failure) {
+    show(element('sign-in-problem'), `You are not signed in: ${failure.status ? failure.message : NO_RESPONSE}.`);
+    element('sign-in-secret').select();
+  }
+  element('sign-in-submit').disabled = false;
+});
+
+// This forgets the credentials and all data. The editor asks first if it has unsaved text.
+element('sign-out').addEventListener('click', () => location.reload());

@@ -59,8 +59,8 @@ class GroupReadLimitsTest extends GroupFixture {
     @Tag("slow")
     void aFollowerGetsNoHugeResultAndARestartedMemberIsStale() throws Exception {
         Members members = new Members("n1", "n2");
-        Function<String, RaftGroup<Results>> start =
-                id -> start(members.withoutHandover(id, data).state(Results::new));
+        Function<String, RaftGroup<Results>> start = id ->
+                start(members.withoutHandover(id, data).withoutSnapshotOnClose().state(Results::new));
         List<RaftGroup<Results>> both = Stream.of("n1", "n2").map(start).toList();
         RaftGroup<Results> leader = leaderOf(both);
         RaftGroup<Results> follower = both.get(1 - both.indexOf(leader));

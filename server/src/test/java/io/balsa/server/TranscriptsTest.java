@@ -34,6 +34,8 @@ class TranscriptsTest {
     @MethodSource("scripts")
     void eachCommandHasItsOutput(String name, @TempDir Path directory) {
         try (ServedNode node = ServedNode.alone(directory)) {
+            // The node is ready before it has completed its copy of the maps.
+            node.run("health", "--wait", "1m").succeeded();
             String address = node.node().clientAddress();
             new Transcript(
                             new BalsaShell(directory, address, node.http()),

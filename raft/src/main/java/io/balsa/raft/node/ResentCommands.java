@@ -19,7 +19,10 @@ final class ResentCommands {
     /** A copy of a smaller command costs less than noting each one would. */
     static final int MIN_BYTES = 4 << 10;
 
-    /** The bytes of a resend may differ in what it acknowledges. The user keeps a result from anybody else. */
+    /**
+     * The bytes of a resend may differ in what it acknowledges. The user is part of the key, so no other gets its
+     * result.
+     */
     private record Key(String user, long session, long sequence) {}
 
     private final Function<byte[], CommandEnvelope> envelopes;
@@ -58,7 +61,7 @@ final class ResentCommands {
         return true;
     }
 
-    /** Null unless it is one large command of a session. Nobody resends one that is bound to a leadership. */
+    /** Null unless it is one large command of a session. One that is bound to a leadership is never resent. */
     private Key keyOf(Proposal proposal) {
         if (proposal.bytes() < MIN_BYTES || proposal.count() > 1 || proposal.isBound()) {
             return null;

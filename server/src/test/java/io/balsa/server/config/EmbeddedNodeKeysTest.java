@@ -33,6 +33,9 @@ class EmbeddedNodeKeysTest {
             "consistency",
             "fault-tolerance");
 
+    /** The starter reads these by their names, as {@code PropertyCheckTest} shows. */
+    private static final List<String> NOT_IN_RECORDS = List.of("key", "insecure", "tls.node-names");
+
     private static final Map<String, RecordComponent> PROPERTIES = new TreeMap<>();
     private static Set<?> rejected;
 
@@ -81,6 +84,7 @@ class EmbeddedNodeKeysTest {
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(ConfigKey.values())
                         .map(EmbeddedNodeKeysTest::propertyOf)
                         .filter(property -> !rejected.contains("balsa." + sectionOf(property)))
+                        .filter(property -> !NOT_IN_RECORDS.contains(property))
                         .distinct()
                         .toList());
     }

@@ -119,7 +119,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
 
     /** @param disk takes a large state during the cut */
     Snapshot cutSnapshot(SpillingOutput.Disk disk, SnapshotTarget target) {
-        return cut(new SpillingOutput(SpillingOutput.HEAP_SHARE, SpareHeap::canHold, disk), Optional.of(target));
+        return cut(
+                new SpillingOutput(SpillingOutput.HEAP_SHARE, SpareHeap::canHold, disk, target::isUnwanted),
+                Optional.of(target));
     }
 
     private Snapshot cut(SpillingOutput bytes, Optional<SnapshotTarget> target) {

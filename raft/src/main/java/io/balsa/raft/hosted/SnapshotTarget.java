@@ -8,6 +8,9 @@ public interface SnapshotTarget {
     /** Opens the snapshot in the node's storage during the cut. {@code writeTo} later gets the same stream, and continues it. */
     OutputStream output() throws IOException;
 
+    /** Whether the node stops, or the snapshot is cancelled. */
+    boolean isUnwanted();
+
     /**
      * Runs an action while no entry is applied and no read runs, and waits for it. Only for {@code writeTo}. An
      * unchecked exception halts the node.

@@ -93,8 +93,13 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
         }
     }
 
+    @Override
+    public boolean isUnwanted() {
+        return isUnwanted.getAsBoolean();
+    }
+
     private void requireWanted() throws InterruptedIOException {
-        if (isUnwanted.getAsBoolean()) {
+        if (isUnwanted()) {
             throw new InterruptedIOException("the snapshot is no longer needed");
         }
     }

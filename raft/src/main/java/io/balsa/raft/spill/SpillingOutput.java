@@ -1,9 +1,11 @@
 package io.balsa.raft.spill;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /** Holds the output of a state in memory up to a bound, and streams it to the disk beyond that. Closing it does nothing, as for {@link HeldBytes}. */
@@ -25,6 +27,7 @@ public final class SpillingOutput extends OutputStream {
     private final Semaphore share;
     private final LongPredicate fitsHeap;
     private final Disk disk;
+    private final BooleanSupplier isUnwanted;
     private HeldBytes held = new HeldBytes();
     private int capacity = SMALL_BYTES;
     private int permits;
@@ -35,7 +38,13 @@ public final class SpillingOutput extends OutputStream {
     private IOException failure;
 
     /** @param fitsHeap whether so many bytes may stay in memory although the share is used up */
-    public SpillingOutput(Semaphore share, LongPredicate fitsHeap, Disk disk) {
+    SpillingOutput(Semaphore share, LongPredicate fitsHeap, Disk disk) {
+        this(share, fitsHeap, disk, () -> false);
+    }
+
+    /** @param isUnwanted fails the output within {@link #SMALL_BYTES}, so that a stop need not wait for it */
+    public SpillingOutput(Semaphore share, LongPredicate fitsHeap, Disk disk, BooleanSupplier isUnwanted) {
+        this.isUnwanted = isUnwanted;
         this.fitsHeap = fitsHeap;
         this.share = share;
         this.disk = disk;
@@ -82,6 +91,10 @@ public final class SpillingOutput extends OutputStream {
 
     private void growOrSpill() throws IOException {
         isSmall = false;
+        if (isUnwanted.getAsBoolean()) {
+            failure = new InterruptedIOException("the snapshot is no longer needed");
+            throw failure;
+        }
         if (!hasSpilled && share.tryAcquire()) {
             permits++;
             capacity = SMALL_BYTES;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,5 +61,21 @@ class SpillingOutputTest {
         });
         assertThatThrownBy(() -> output.write(new byte[SMALL + 1])).hasMessage("disk full");
         assertThatThrownBy(() -> output.moveTo(() -> disk)).hasMessage("disk full");
+    }
+
+    @Test
+    void anUnwantedSnapshotStopsAlthoughItFitsTheHeap() throws IOException {
+        AtomicBoolean isUnwanted = new AtomicBoolean();
+        Semaphore one = new Semaphore(1);
+        SpillingOutput output = new SpillingOutput(one, size -> true, OutputStream::nullOutputStream, isUnwanted::get);
+        output.write(new byte[2 * SMALL]);
+        isUnwanted.set(true);
+
+        assertThatThrownBy(() -> output.write(0)).hasMessageContaining("no longer needed");
+        assertThatThrownBy(() -> output.moveTo(OutputStream::nullOutputStream))
+                .as("an application may swallow the first exception")
+                .hasMessageContaining("no longer needed");
+        output.release();
+        assertThat(one.availablePermits()).isOne();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.lock.observers.EnclosingTransactions;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,6 +92,12 @@ final class SelfWaits {
     }
 
     static String explanation(String key, LeasingLock held, LeasingLock wanted) {
+        if (EnclosingTransactions.installed()
+                .filter(each -> each.keeps(held, key))
+                .isPresent()) {
+            return "this thread waits for itself: its transaction keeps the lock '" + key
+                    + "' of an earlier withLock; use withLock here too, or withLockReleasedBeforeCommit there";
+        }
         // A ThreadBoundLock reenters only the kind of lock that its thread holds.
         String remedy = held.isExclusive() == wanted.isExclusive()
                 ? "or lock it both times through a ThreadBoundLock of the same DistributedLock, which is reentrant"

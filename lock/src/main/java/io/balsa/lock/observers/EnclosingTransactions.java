@@ -18,6 +18,9 @@ public interface EnclosingTransactions {
     /** One more use of a lease, which stays held at least until that use is released. */
     record Share(LockLease lease, Supplier<CompletableFuture<Void>> release) {}
 
+    /** Whether a transaction of the calling thread keeps a lock that {@code withLock} has acquired. */
+    boolean keeps(DistributedLock locks, String key);
+
     /** A share of the lock, if a transaction of the calling thread keeps it. */
     Optional<Share> reenter(DistributedLock locks, String key);
 

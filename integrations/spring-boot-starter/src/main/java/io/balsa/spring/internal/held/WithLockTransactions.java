@@ -55,6 +55,11 @@ public final class WithLockTransactions implements EnclosingTransactions, BeanPo
     }
 
     @Override
+    public boolean keeps(DistributedLock locks, String key) {
+        return find(locks, key).isPresent();
+    }
+
+    @Override
     public Optional<Share> reenter(DistributedLock locks, String key) {
         return find(locks, key)
                 .or(() -> CallersTransaction.find(key).filter(held -> holds(held, locks, key)))

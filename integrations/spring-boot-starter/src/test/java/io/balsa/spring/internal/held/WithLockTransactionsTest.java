@@ -179,6 +179,16 @@ class WithLockTransactionsTest {
     }
 
     @Test
+    void aCallThatCantReenterNamesTheTransaction() {
+        inTransaction(() -> {
+            token(locks);
+            assertThatThrownBy(() -> locks.acquire("a", LONG, Duration.ZERO))
+                    .hasMessageContaining("its transaction keeps the lock 'a'")
+                    .hasMessageContaining("withLockReleasedBeforeCommit");
+        });
+    }
+
+    @Test
     void aLoopTakesOneKeyTwice() {
         inTransaction(() -> {
             long first = locks.withLock("c", LONG, HeldLocks::token);

@@ -122,11 +122,9 @@ final class KvWatchCommand extends ClusterCommand {
     }
 
     private static String reason(KeyChanges.Kind kind) {
-        return switch (kind) {
-            case HISTORY_TOO_SHORT -> "the cluster no longer has all changes since the last one";
-            case CLUSTER_RESTORED -> "the cluster was set up again";
-            default -> "a node of an older version can't tell the single changes";
-        };
+        return kind == KeyChanges.Kind.CLUSTER_RESTORED
+                ? "the cluster was set up again"
+                : "the cluster no longer has all changes since the last one";
     }
 
     private List<String> lines(KeyChanges changes) {

@@ -66,6 +66,23 @@ class ClusterPagesTest {
     }
 
     @Test
+    @Tag("slow")
+    void aNewLeaderShowsNoLogPositionForAMemberThatItHasNotHeardFrom() {
+        String former = cluster.awaitLeader(JarProcess.PATIENCE);
+        cluster.stop(former);
+        CoordinationNode leader = cluster.node(cluster.awaitLeader(JarProcess.PATIENCE));
+        try (StateClient client = clientOf(leader)) {
+            client.keyValues().put("k", "v");
+            await().atMost(JarProcess.PATIENCE).untilAsserted(() -> assertThat(members(leader, client))
+                    .filteredOn(member -> member.get("id").equals(former))
+                    .singleElement()
+                    .satisfies(member -> assertThat(member)
+                            .containsKey("silentMillis")
+                            .doesNotContainKeys("matchIndex", "entriesBehind")));
+        }
+    }
+
+    @Test
     void keysArePagedAndHaveTheBeginningsOfTheirValues(@TempDir Path directory) {
         CoordinationNode leader = cluster.node(cluster.awaitLeader(JarProcess.PATIENCE));
         try (StateClient client = clientOf(leader);

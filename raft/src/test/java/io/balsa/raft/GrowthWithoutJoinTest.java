@@ -22,7 +22,8 @@ class GrowthWithoutJoinTest extends GroupFixture {
 
     @BeforeEach
     void runAlone() throws Exception {
-        try (RaftGroup<Words> alone = start(builder("n1"))) {
+        // As in early versions, no snapshot names the members.
+        try (RaftGroup<Words> alone = start(builder("n1").withoutSnapshotOnClose())) {
             get(Words.propose(alone, "tea=3"));
         }
         members.addresses.putAll(new Members("n2", "n3").addresses);

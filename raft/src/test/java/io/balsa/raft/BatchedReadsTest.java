@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -307,20 +308,21 @@ class BatchedReadsTest extends GroupFixture {
         ExecutorService executor = Executors.newCachedThreadPool();
         open.add(executor::shutdown);
         RaftGroup<Words> group = start(hasExecutor ? alone().executor(executor) : alone());
-        CompletableFuture<Void> gate = hold(group);
-        List<CompletableFuture<Throwable>> continuations = readMany(group, 2, state -> 0).stream()
-                .map(read -> read.handle((none, failure) -> catchThrowable(group.read(LOCAL, state -> 0)::join)))
-                .toList();
-        await(() -> figures(group).pending() == 3);
+        group.close();
         executor.shutdown();
-
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(group::close, task -> new Thread(task).start());
-        await(() -> figures(group).pending() == 0);
-        gate.complete(null);
-
-        for (CompletableFuture<Throwable> continuation : continuations) {
-            assertThat(get(continuation)).hasCauseInstanceOf(NotAppliedException.class);
-        }
-        get(closed);
+        ExecutorService callers = Executors.newCachedThreadPool();
+        open.add(callers::shutdown);
+        // With several callers, one may complete the read of another, and so run its continuation.
+        Runnable reading = () -> {
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(group.read(state -> 0)
+                                .handle((none, failure) -> catchThrowable(group.read(state -> 0)::join))
+                                .join())
+                        .hasCauseInstanceOf(NotAppliedException.class);
+            }
+        };
+        get(CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(reading, callers))
+                .limit(4)
+                .toArray(CompletableFuture[]::new)));
     }
 }

@@ -127,6 +127,10 @@ public final class GroupProposer {
     }
 
     private CompletableFuture<byte[]> propose(LeadershipBinding binding, byte[] bytes, long timeoutNanos) {
+        String whyClosed = dispatcher.whyClosed();
+        if (whyClosed != null) {
+            return CompletableFuture.failedFuture(notApplied(whyClosed));
+        }
         GroupCommand command = new GroupCommand(this, binding, bytes, dispatcher.nanoTime(), timeoutNanos);
         if (!capacity.enter(bytes.length)) {
             complete(

@@ -13,8 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +32,11 @@ class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]*)(?:#([^)]*))?\\)");
     private static final Pattern PAGE = Pattern.compile("(docs/[a-z/-]+\\.md)(?:#([a-z0-9-]+))?");
     private static final Pattern HTTP_ERROR = Pattern.compile("\\b([45]\\d\\d),\\s*\"([a-z_]+)\"");
+    private static final Pattern COMMAND_LIST = Pattern.compile("(?m)^Commands:\n(?:  .*\n)+");
+    private static final Pattern COMMAND_NAMES = Pattern.compile("(?m)^  ([a-z-]+(?:, [a-z-]+)*)");
+    private static final Pattern USAGE = Pattern.compile("(?m)^Usage: (.*(?:\n {8,}\\S.*)*)\n");
+    private static final Pattern PLAIN_OPTIONS = Pattern.compile("( \\[--[^\\[\\] ]+](?= |$))+");
+    private static final Pattern OPTION = Pattern.compile("(?m)^( {6}--(?:\\S+, )*\\S+\\s+).*(?:\n {8,}\\S.*)*");
     private static final int HELP_WIDTH = 80;
 
     @ParameterizedTest
@@ -94,11 +101,53 @@ class DocumentsTest {
                         sharedStart + clientOptionsAt(actual, sharedStart).size())
                 .clear();
         actual.addAll(sharedStart, shared);
-        actual.addAll(help);
+        String text = withShortUsage(withoutSummaries(String.join("\n", help) + "\n"));
+        actual.addAll(withoutRepeatedOptions(text).lines().toList());
         Path written = Files.write(Path.of("target", "commands.md"), actual);
         assertThat(reference)
                 .as("docs/commands.md; its right content is in server/%s", written)
                 .containsExactlyElementsOf(actual);
+    }
+
+    /** Reduces each list of commands to their names, since the section of a command has its summary. */
+    private static String withoutSummaries(String help) {
+        return COMMAND_LIST.matcher(help).replaceAll(list -> {
+            Stream<String> names = COMMAND_NAMES.matcher(list.group()).results().map(command -> command.group(1));
+            return wrap("Commands:", names.map(name -> name.replace(", ", "|")));
+        });
+    }
+
+    /** Keeps only the options in a usage line that are required, repeatable or exclusive; the list has all. */
+    private static String withShortUsage(String help) {
+        return USAGE.matcher(help).replaceAll(usage -> {
+            String line = usage.group(1).replaceAll("\\s+", " ");
+            String[] words = PLAIN_OPTIONS
+                    .matcher(PLAIN_OPTIONS.matcher(line).replaceFirst(" [OPTIONS]"))
+                    .replaceAll("")
+                    .split(" ");
+            return Matcher.quoteReplacement(wrap("Usage:", Stream.of(words)));
+        });
+    }
+
+    private static String wrap(String label, Stream<String> words) {
+        StringBuilder text = new StringBuilder(label);
+        words.forEach(word -> {
+            boolean fits = text.length() - text.lastIndexOf("\n") + word.length() <= HELP_WIDTH;
+            text.append(fits ? " " : "\n  ").append(word);
+        });
+        return text + "\n";
+    }
+
+    /** Replaces the description of an option by the name of an earlier command that has the same one. */
+    private static String withoutRepeatedOptions(String help) {
+        Map<String, String> firstCommands = new HashMap<>();
+        return OPTION.matcher(help).replaceAll(option -> {
+            int heading = help.lastIndexOf("\n## ", option.start()) + 1;
+            String command = help.substring(heading, help.indexOf('\n', heading));
+            String first = firstCommands.putIfAbsent(option.group().replaceAll("\\s+", " "), command);
+            return Matcher.quoteReplacement(
+                    first == null ? option.group() : option.group(1) + first.replace("## balsa ", "See `") + "`.");
+        });
     }
 
     private static List<String> clientOptionsAt(List<String> lines, int heading) {

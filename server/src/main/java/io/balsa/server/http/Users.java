@@ -30,7 +30,7 @@ import java.util.function.Function;
  * again after some seconds. Thread-safe.
  */
 final class Users implements AutoCloseable {
-    /** A changed password or a revoked token may begin new requests for this time. */
+    /** How long a login is cached. A revoked credential still loses its permissions at once, in {@link NodeUser}. */
     private static final Duration LIFE = Duration.ofSeconds(20);
 
     /** Watches can't take all places, even if each has another user, so renewals and operators find one. */

@@ -102,7 +102,7 @@ class SimulatedLeaderChangeTest {
         "GROUP, FOLLOWER, KILL, 4",
         "GROUP, REMOTE, KILL, 4",
         "GROUP, FOLLOWER, CLOSE, 3",
-        "GROUP, REMOTE, CLOSE, 4",
+        "GROUP, REMOTE, CLOSE, 5",
         "GROUP, FOLLOWER, PAUSE, 5",
         "GROUP, REMOTE, PAUSE, 5",
         "COORDINATION, REMOTE, KILL, 4"

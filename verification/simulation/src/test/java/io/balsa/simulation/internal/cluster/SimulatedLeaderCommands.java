@@ -58,7 +58,10 @@ public final class SimulatedLeaderCommands implements Workload {
         UNKNOWN
     }
 
-    /** Without the unknown ones of the minority that the simulator cuts off after the faults. */
+    /**
+     * Without the unknown ones of the minority that the simulator cuts off after the faults, and of an election that
+     * takes seconds.
+     */
     final Set<Outcome> lateOutcomes = new HashSet<>();
 
     private final Set<Fault> faults;
@@ -264,10 +267,15 @@ public final class SimulatedLeaderCommands implements Workload {
                             "comes after its leadership, but is not rejected at once");
                 } else if (isBound
                         && command.fencingToken() != currentToken
-                        && !(wasCutOff && outcome == Outcome.UNKNOWN)) {
+                        && !(outcome == Outcome.UNKNOWN && (wasCutOff || hasNoSuccessor(command, calledNanos)))) {
                     lateOutcomes.add(outcome);
                 }
             });
+        }
+
+        /** Whether no later leader has committed anything during the command's whole attempt, as after split votes. */
+        private boolean hasNoSuccessor(Command command, long calledNanos) {
+            return lastNoOp == command.fencingToken() && nanoTime() - calledNanos >= 2_000 * MILLI;
         }
 
         @Override

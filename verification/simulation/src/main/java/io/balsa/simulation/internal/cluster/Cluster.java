@@ -155,6 +155,7 @@ public final class Cluster {
             return null;
         }
         SimulatedNode node = new SimulatedNode(this, nodes.size(), pace(clocks), true, former, Optional.empty());
+        nodes.forEach(other -> other.introduceTo(node));
         add(node);
         return node;
     }

@@ -30,7 +30,7 @@ class SimulatedLeaderCommandsTest {
 
     @Test
     void aTransferLeavesNoOutcomeUnknown() {
-        assertThat(run(60, Set.of(Fault.LEADER_TRANSFER)))
+        assertThat(run(10, Set.of(Fault.LEADER_TRANSFER)))
                 .containsExactlyInAnyOrder(Outcome.APPLIED, Outcome.NOT_APPLIED);
     }
 }

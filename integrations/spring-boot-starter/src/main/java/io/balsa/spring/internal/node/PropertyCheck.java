@@ -86,7 +86,10 @@ final class PropertyCheck {
     static void rejectMistakes(Environment environment) {
         Binder binder = Binder.get(environment);
         for (ConfigurationPropertyName name : DURATIONS) {
-            String value = binder.bind(name.toString(), String.class).orElse("").strip();
+            String value = binder.bind(name.toString(), Object.class)
+                    .orElse("")
+                    .toString()
+                    .strip();
             if (WITHOUT_UNIT.matcher(value).matches()) {
                 throw new StartFailure(
                         name + " is " + value + ", without a unit.", "Write " + value + "s or " + value + "ms.");
@@ -96,7 +99,7 @@ final class PropertyCheck {
         // Applications may have variables of their own for placeholders, so only those count that have failed to turn
         // TLS on.
         if (Stream.of("balsa.tls.authority", "balsa.cluster.key")
-                .noneMatch(name -> binder.bind(name, String.class).isBound())) {
+                .noneMatch(name -> binder.bind(name, Object.class).isBound())) {
             unknown(environment, true).stream()
                     .filter(name -> CA_VARIABLE.getParent().isParentOf(name) && !name.equals(CA_VARIABLE))
                     .forEach(unknown::add);

@@ -32,8 +32,10 @@ final class TlsProperties {
             return Optional.empty();
         }
         for (String name : List.of(KEY, "balsa.tls.certificate", "balsa.tls.key", "balsa.tls.authority")) {
-            Optional<String> value =
-                    Optional.ofNullable(binder.bind(name, String.class).orElse(null));
+            // A program may set a property to a Path, which Spring does not convert to a string.
+            Optional<String> value = Optional.ofNullable(
+                            binder.bind(name, Object.class).orElse(null))
+                    .map(Object::toString);
             if (value.filter(text -> text.contains("-----BEGIN")).isPresent()) {
                 throw new StartFailure(name + " has the content of a PEM file.", "Set it to the path of the file.");
             }

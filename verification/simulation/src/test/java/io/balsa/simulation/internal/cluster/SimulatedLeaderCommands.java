@@ -273,9 +273,9 @@ public final class SimulatedLeaderCommands implements Workload {
             });
         }
 
-        /** Whether no later leader has committed anything during the command's whole attempt, as after split votes. */
+        /** Whether no later leader has committed anything for a second after the call, as after split votes. */
         private boolean hasNoSuccessor(Command command, long calledNanos) {
-            return lastNoOp == command.fencingToken() && nanoTime() - calledNanos >= 2_000 * MILLI;
+            return lastNoOp == command.fencingToken() && nanoTime() - calledNanos >= 1_000 * MILLI;
         }
 
         @Override

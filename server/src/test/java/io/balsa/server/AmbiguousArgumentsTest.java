@@ -152,10 +152,10 @@ class AmbiguousArgumentsTest {
             // Only a line that is nothing but a request for help, such as `kv get -h`.
             assertThat(found).as(description).isEmpty();
             assertThat(operands).as(description).containsAnyOf("-h", "--help");
-        } else if (!hasOwnSyntax) {
-            assertThat(found).as(description).isEqualTo(operands);
         } else if (AmbiguousArguments.warning(parsed).isPresent()) {
             assertThat(operands).as(description).containsSequence(found.subList(1, found.size()));
+        } else if (!hasOwnSyntax) {
+            assertThat(found).as(description).isEqualTo(operands);
         } else if (foreign < operands.size()) {
             assertThat(operands)
                     .as(description)

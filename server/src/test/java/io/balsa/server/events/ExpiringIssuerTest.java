@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
+import io.balsa.server.support.Host;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.IOException;
@@ -28,9 +29,28 @@ class ExpiringIssuerTest {
         CertificateAuthority ca = CertificateAuthority.create("old", now.minus(year), now.plus(Duration.ofDays(5)));
         CertificateAuthority.Issued issued =
                 ca.issueForNode("n1", List.of("127.0.0.1"), now.minus(year), now.plus(year));
-        Path certificate = Files.writeString(folder.resolve("n1.pem"), issued.certificate());
+        Path shortLived = Files.writeString(folder.resolve("short.pem"), issued.certificate());
+        Path certificate = folder.resolve("n1.pem");
         Path key = Files.writeString(folder.resolve("key.pem"), issued.key());
         Path authority = Files.writeString(folder.resolve("ca.pem"), ca.own().certificate());
+        // Balsa issues nothing that outlives its CA, but other tools do.
+        Host.requireCommand("openssl");
+        Host.Result extended = Host.run(List.of(
+                "openssl",
+                "x509",
+                "-days",
+                "365",
+                "-set_serial",
+                "2",
+                "-in",
+                shortLived.toString(),
+                "-out",
+                certificate.toString(),
+                "-CA",
+                authority.toString(),
+                "-CAkey",
+                Files.writeString(folder.resolve("ca-key.pem"), ca.own().key()).toString()));
+        assertThat(certificate).as("%s", extended).isNotEmptyFile();
         try (CoordinationNode node = OneNode.builder()
                 .tls(TlsOptions.of(certificate, key, authority))
                 .start()) {

@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,30 +29,20 @@ class ExpiringIssuerTest {
         Instant now = Instant.now();
         Duration year = Duration.ofDays(365);
         CertificateAuthority ca = CertificateAuthority.create("old", now.minus(year), now.plus(Duration.ofDays(5)));
-        CertificateAuthority.Issued issued =
-                ca.issueForNode("n1", List.of("127.0.0.1"), now.minus(year), now.plus(year));
-        Path shortLived = Files.writeString(folder.resolve("short.pem"), issued.certificate());
-        Path certificate = folder.resolve("n1.pem");
-        Path key = Files.writeString(folder.resolve("key.pem"), issued.key());
         Path authority = Files.writeString(folder.resolve("ca.pem"), ca.own().certificate());
+        Path caKey = Files.writeString(folder.resolve("ca-key.pem"), ca.own().key());
+        Path certificate = folder.resolve("n1.pem");
+        Path key = folder.resolve("key.pem");
         // Balsa issues nothing that outlives its CA, but other tools do.
         Host.requireCommand("openssl");
-        Host.Result extended = Host.run(List.of(
-                "openssl",
-                "x509",
-                "-days",
-                "365",
-                "-set_serial",
-                "2",
-                "-in",
-                shortLived.toString(),
-                "-out",
-                certificate.toString(),
-                "-CA",
-                authority.toString(),
-                "-CAkey",
-                Files.writeString(folder.resolve("ca-key.pem"), ca.own().key()).toString()));
-        assertThat(certificate).as("%s", extended).isNotEmptyFile();
+        List<String> command =
+                new ArrayList<>(List.of(("openssl req -x509 -days 365 -subj /CN=n1 -newkey rsa:2048 -nodes"
+                                + " -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:false")
+                        .split(" ")));
+        Map.of("-CA", authority, "-CAkey", caKey, "-out", certificate, "-keyout", key)
+                .forEach((option, file) -> command.addAll(List.of(option, file.toString())));
+        Host.Result issued = Host.run(command);
+        assertThat(certificate).as("%s", issued).isNotEmptyFile();
         try (CoordinationNode node = OneNode.builder()
                 .tls(TlsOptions.of(certificate, key, authority))
                 .start()) {

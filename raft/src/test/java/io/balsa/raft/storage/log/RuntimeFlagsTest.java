@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -49,6 +50,7 @@ class RuntimeFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     @EnabledForJreRange(min = JRE.JAVA_23, disabledReason = "earlier JDKs can't deny sun.misc.Unsafe")
     void aJvmThatDeniesUnsafeGetsTheFlagThatAllowsIt() throws Exception {
         List<String> flags = new ArrayList<>(RuntimeFlags.needed());

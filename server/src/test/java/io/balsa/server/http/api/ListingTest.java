@@ -109,7 +109,8 @@ class ListingTest {
         String first = http.exchange(
                         http.request("GET", "/v1/services?name=large", ""), HttpResponse.BodyHandlers.ofString())
                 .body();
-        assertThat(first.equals("{\"services\":" + JsonWriter.write(all.subList(0, 100)) + ",\"more\":true}\n"))
+        String end = ",\"more\":true,\"last\":\"large/" + all.get(99).get("id") + "\"}\n";
+        assertThat(first.equals("{\"services\":" + JsonWriter.write(all.subList(0, 100)) + end))
                 .isTrue();
     }
 

@@ -171,7 +171,11 @@ class OtherMachinesTest {
                         () -> simulation(() -> new WithInjectedClock(() -> 7)).run(1))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("builds another state than the supplier");
-        assertThatThrownBy(() -> simulation(WithInjectedClock::new).run(1)).isInstanceOf(SimulationFailure.class);
+        // If the real clock ticks between the two constructions, their states differ before the check can begin.
+        assertThatThrownBy(() -> simulation(WithInjectedClock::new).run(1))
+                .satisfiesAnyOf(
+                        failure -> assertThat(failure).isInstanceOf(SimulationFailure.class),
+                        failure -> assertThat(failure).hasMessageContaining("builds another state than the supplier"));
     }
 
     @Test

@@ -7,11 +7,5 @@ public enum RateLimitStrategy {
     /** In any second no more than the rate, and in a tenth of a second no more than the burst size. */
     SLIDING_WINDOW,
     /** One after the other, in equal intervals. As many as the burst size wait for their turn. */
-    LEAKY_BUCKET;
-
-    RateLimiter create(RateLimit limit, long nowNanos) {
-        return this == SLIDING_WINDOW
-                ? new SlidingWindowLimiter(limit, nowNanos)
-                : new BucketLimiter(limit, this == LEAKY_BUCKET, nowNanos);
-    }
+    LEAKY_BUCKET
 }

@@ -2,6 +2,12 @@ package io.balsa.cap.availability;
 
 /** Lets a limited number of requests through. Thread-safe. */
 interface RateLimiter {
+    static RateLimiter of(RateLimitStrategy strategy, RateLimit limit, long nowNanos) {
+        return strategy == RateLimitStrategy.SLIDING_WINDOW
+                ? new SlidingWindowLimiter(limit, nowNanos)
+                : new BucketLimiter(limit, strategy == RateLimitStrategy.LEAKY_BUCKET, nowNanos);
+    }
+
     /**
      * Asks for one request.
      *

@@ -26,7 +26,7 @@ public final class RequestLimits {
     public RequestLimits(RateLimitOptions options, LongSupplier nanoTime) {
         this.options = options;
         this.nanoTime = nanoTime;
-        total = options.total().map(limit -> options.strategy().create(limit, nanoTime.getAsLong()));
+        total = options.total().map(limit -> RateLimiter.of(options.strategy(), limit, nanoTime.getAsLong()));
     }
 
     /** Asks for one request of a client. A client that is over its own limit takes nothing from the others. */
@@ -56,7 +56,7 @@ public final class RequestLimits {
             RateLimiter known = earlier.get(client);
             return known != null
                     ? known
-                    : options.strategy().create(options.perClient().orElseThrow(), now);
+                    : RateLimiter.of(options.strategy(), options.perClient().orElseThrow(), now);
         });
     }
 

@@ -60,12 +60,4 @@ public record DetectionOptions(
     public DetectionOptions with(DetectionStrategy other) {
         return new DetectionOptions(other, interval, timeout, suspicionThreshold, failureThreshold);
     }
-
-    long intervalMillis() {
-        return interval.toMillis();
-    }
-
-    long timeoutMillis() {
-        return timeout.toMillis();
-    }
 }

@@ -181,7 +181,7 @@ final class GossipDetector extends RoundDetector<GossipDetector.Peer> {
     }
 
     private long suspicionMillis(MemberView suspect) {
-        long millis = options.failureThreshold() * options.intervalMillis();
+        long millis = options.failureThreshold() * options.interval().toMillis();
         boolean isShared = suspect.accusers().size() >= Math.min(ENOUGH_ACCUSERS, peers.size() - 1);
         return isShared ? millis : 2 * millis;
     }
@@ -189,7 +189,8 @@ final class GossipDetector extends RoundDetector<GossipDetector.Peer> {
     private void giveUpRelayed() {
         relayed.values().removeIf(relay -> {
             // Sooner than the asker's round is over, so that it learns that its relay is there.
-            boolean isLate = 5 * (now() - relay.sinceMillis) >= 4 * options.timeoutMillis();
+            boolean isLate =
+                    5 * (now() - relay.sinceMillis) >= 4 * options.timeout().toMillis();
             if (isLate) {
                 send(relay.asker, Kind.NO_ANSWER, relay.number, views());
             }

@@ -35,7 +35,7 @@ abstract class RoundDetector<P extends RoundDetector.Peer> implements PartitionD
     RoundDetector(NodeId self, DetectionOptions options) {
         this.self = self;
         this.options = options;
-        time = new RunningTime(options.intervalMillis());
+        time = new RunningTime(options.interval().toMillis());
     }
 
     /** A member from now on. It counts as heard. */
@@ -80,9 +80,10 @@ abstract class RoundDetector<P extends RoundDetector.Peer> implements PartitionD
     /** How many rounds a member has missed that was last heard at a time. */
     final long missedRounds(long heardMillis) {
         long silentMillis = now() - heardMillis;
-        return silentMillis < options.intervalMillis() + options.timeoutMillis()
+        return silentMillis < options.interval().toMillis() + options.timeout().toMillis()
                 ? 0
-                : (silentMillis - options.timeoutMillis()) / options.intervalMillis();
+                : (silentMillis - options.timeout().toMillis())
+                        / options.interval().toMillis();
     }
 
     @Override
@@ -96,10 +97,10 @@ abstract class RoundDetector<P extends RoundDetector.Peer> implements PartitionD
     @Override
     public void tick(long millis) {
         long inRound = time.tick(millis) - roundMillis;
-        if (inRound >= slowness() * options.timeoutMillis()) {
+        if (inRound >= slowness() * options.timeout().toMillis()) {
             giveUpAnswers();
         }
-        if (inRound >= slowness() * options.intervalMillis()) {
+        if (inRound >= slowness() * options.interval().toMillis()) {
             roundMillis = now();
             beginRound();
         }

@@ -437,12 +437,12 @@ public final class GossipMap {
         // The same updates often go to all members. Keeping more than the last ones would hold a copy of each value
         // that a round sends.
         MapMessage updates = null;
-        Compression.Packed packedUpdates = null;
+        PackedMessage packedUpdates = null;
         for (MapReplica.Outgoing outgoing : replica.takeMessages()) {
             MapMessage message = outgoing.message();
-            Compression.Packed packed = message == updates
+            PackedMessage packed = message == updates
                     ? packedUpdates
-                    : node.compression().pack(MapCodec.encode(message, outgoing.to(), departed));
+                    : PackedMessage.of(node.compression(), MapCodec.encode(message, outgoing.to(), departed));
             if (message instanceof MapMessage.Updates) {
                 updates = message;
                 packedUpdates = packed;

@@ -116,7 +116,7 @@ public final class GossipNode implements AutoCloseable {
         inbox = new DriverInbox(memory);
         this.transport = Objects.requireNonNull(transport, "transport");
         this.compression = Objects.requireNonNull(compression, "compression");
-        compression.requireLibrary();
+        PackedMessage.requireLibrary(compression.algorithm());
         this.wallMillis = wallMillis;
         this.source = source;
         this.members = source.present();
@@ -302,7 +302,7 @@ public final class GossipNode implements AutoCloseable {
     }
 
     /** Sends a message of a map that is already encoded. */
-    void send(GossipMap map, NodeId to, Compression.Packed message) {
+    void send(GossipMap map, NodeId to, PackedMessage message) {
         for (byte[] piece : packets.cut(map.name(), map.strategy(), message)) {
             if (!transport.send(to, piece)) {
                 return;

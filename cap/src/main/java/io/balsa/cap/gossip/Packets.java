@@ -26,7 +26,7 @@ final class Packets {
      *
      * @param isTooLarge whether this node has no capacity for it; its data is empty then
      */
-    record Arrived(String map, MergeStrategy strategy, Compression.Packed message, boolean isTooLarge) {}
+    record Arrived(String map, MergeStrategy strategy, PackedMessage message, boolean isTooLarge) {}
 
     /** The pieces of a message that came so far. */
     private static final class Incomplete {
@@ -56,7 +56,7 @@ final class Packets {
     }
 
     /** The pieces of a message, to be sent one after the other. */
-    List<byte[]> cut(String map, MergeStrategy strategy, Compression.Packed message) {
+    List<byte[]> cut(String map, MergeStrategy strategy, PackedMessage message) {
         byte[] data = message.data();
         int pieces = Math.max(1, (data.length + pieceBytes - 1) / pieceBytes);
         long number = ++sent;
@@ -97,7 +97,7 @@ final class Packets {
                     ? Optional.of(new Arrived(
                             packet.getMap(),
                             STRATEGIES_BY_CODE.get(packet.getMergeStrategy()),
-                            Compression.NONE.pack(new byte[0]),
+                            PackedMessage.of(Compression.NONE, new byte[0]),
                             true))
                     : Optional.empty();
         }
@@ -144,7 +144,7 @@ final class Packets {
         return new Arrived(
                 packet.getMap(),
                 STRATEGIES_BY_CODE.get(packet.getMergeStrategy()),
-                new Compression.Packed(packet.getCompression(), (int) packet.getSizeBytes(), data),
+                new PackedMessage(packet.getCompression(), (int) packet.getSizeBytes(), data),
                 false);
     }
 

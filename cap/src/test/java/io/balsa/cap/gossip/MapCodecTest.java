@@ -102,7 +102,7 @@ class MapCodecTest {
         }
         Packets packets = new Packets(8 << 10, 1 << 20);
         Compression compression = new Compression(algorithm, algorithm.usualLevel());
-        List<byte[]> pieces = packets.cut("m", MergeStrategy.CONFLICT_FREE, compression.pack(text));
+        List<byte[]> pieces = packets.cut("m", MergeStrategy.CONFLICT_FREE, PackedMessage.of(compression, text));
         int sent = pieces.stream().mapToInt(piece -> piece.length).sum();
         if (algorithm == Compression.Algorithm.NONE) {
             assertThat(sent).isGreaterThan(text.length);
@@ -128,7 +128,8 @@ class MapCodecTest {
     @Test
     void aMessageThatIsTooLargeIsNotAssembled() throws MalformedMessageException {
         Packets packets = new Packets(8 << 10, 50_000);
-        List<byte[]> pieces = packets.cut("m", MergeStrategy.CONFLICT_FREE, Compression.NONE.pack(new byte[50_001]));
+        List<byte[]> pieces =
+                packets.cut("m", MergeStrategy.CONFLICT_FREE, PackedMessage.of(Compression.NONE, new byte[50_001]));
         assertThat(packets.take(A, pieces.get(0)).orElseThrow().isTooLarge()).isTrue();
         for (byte[] piece : pieces.subList(1, pieces.size())) {
             assertThat(packets.take(A, piece)).isEmpty();
@@ -144,10 +145,11 @@ class MapCodecTest {
             text[i] = (byte) "aaaabbbcd".charAt(random.nextInt(9));
         }
         for (Compression.Algorithm algorithm : List.of(Compression.Algorithm.ZSTD, Compression.Algorithm.LZ4)) {
-            assertThat(new Compression(algorithm, 12).pack(text).data().length)
+            assertThat(PackedMessage.of(new Compression(algorithm, 12), text).data().length)
                     .as("%s", algorithm)
-                    .isLessThan(new Compression(algorithm, 1 - (algorithm == Compression.Algorithm.LZ4 ? 1 : 0))
-                            .pack(text)
+                    .isLessThan(PackedMessage.of(
+                                    new Compression(algorithm, 1 - (algorithm == Compression.Algorithm.LZ4 ? 1 : 0)),
+                                    text)
                             .data()
                             .length);
         }
@@ -160,7 +162,7 @@ class MapCodecTest {
     void veryRepetitiveMessagesAreCompressedWithinTheRatioThatReceiversAccept(Compression.Algorithm algorithm)
             throws MalformedMessageException {
         for (int size : new int[] {10_000, 19_001, 20_000, 100_999, 1 << 20}) {
-            Compression.Packed packed = new Compression(algorithm, algorithm.usualLevel()).pack(new byte[size]);
+            PackedMessage packed = PackedMessage.of(new Compression(algorithm, algorithm.usualLevel()), new byte[size]);
             assertThat(packed.data().length).isBetween(size / 1_000, size / 100);
             assertThat(packed.unpack()).isEqualTo(new byte[size]);
         }

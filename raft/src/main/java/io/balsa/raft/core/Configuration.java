@@ -1,6 +1,5 @@
 package io.balsa.raft.core;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -100,75 +99,11 @@ public record Configuration(
         return List.copyOf(all);
     }
 
-    /** This group with one more learner. */
-    Configuration withLearner(NodeId id, String address) {
-        List<NodeId> more = new ArrayList<>(learners);
-        more.add(id);
-        SortedMap<NodeId, String> known = new TreeMap<>(addresses);
-        if (!address.isEmpty()) {
-            known.put(id, address);
-        }
-        return new Configuration(voters, outgoingVoters, more, removed, known);
-    }
-
-    /** This group without a learner, whose id can never join again. */
-    Configuration withoutLearner(NodeId id) {
-        List<NodeId> fewer = new ArrayList<>(learners);
-        fewer.remove(id);
-        return new Configuration(voters, outgoingVoters, fewer, with(removed, id), without(addresses, id));
-    }
-
-    /** This group with another address of a member. */
-    Configuration withAddress(NodeId id, String address) {
-        SortedMap<NodeId, String> known = new TreeMap<>(addresses);
-        known.put(id, address);
-        return new Configuration(voters, outgoingVoters, learners, removed, known);
-    }
-
     /** This group with corrected addresses. Members without an address in this configuration stay without one. */
     public Configuration withAddresses(Map<NodeId, String> present) {
         SortedMap<NodeId, String> known = new TreeMap<>(addresses);
         present.forEach((id, address) -> known.computeIfPresent(id, (same, before) -> address));
         return new Configuration(voters, outgoingVoters, learners, removed, known);
-    }
-
-    /** The joint configuration between this group and one with other voters (section 6 of the paper). */
-    Configuration joint(List<NodeId> newVoters) {
-        List<NodeId> remaining = new ArrayList<>(learners);
-        remaining.removeAll(newVoters);
-        return new Configuration(newVoters, voters, remaining, removed, addresses);
-    }
-
-    /**
-     * The configuration that follows this joint one. Outgoing voters that are not among the new ones are removed for ever.
-     */
-    Configuration afterJoint() {
-        List<NodeId> gone = new ArrayList<>(removed);
-        SortedMap<NodeId, String> known = new TreeMap<>(addresses);
-        for (NodeId voter : outgoingVoters) {
-            if (!voters.contains(voter)) {
-                gone.add(voter);
-                known.remove(voter);
-            }
-        }
-        return new Configuration(voters, List.of(), learners, gone, known);
-    }
-
-    /** Like {@link #afterJoint()}, but the voter that leaves stays as a learner. */
-    Configuration afterDemotion(NodeId voter) {
-        return new Configuration(voters, List.of(), with(learners, voter), removed, addresses);
-    }
-
-    private static List<NodeId> with(List<NodeId> ids, NodeId id) {
-        List<NodeId> more = new ArrayList<>(ids);
-        more.add(id);
-        return more;
-    }
-
-    private static Map<NodeId, String> without(Map<NodeId, String> addresses, NodeId id) {
-        SortedMap<NodeId, String> fewer = new TreeMap<>(addresses);
-        fewer.remove(id);
-        return fewer;
     }
 
     /** The bytes that log entries and snapshots hold for this configuration; see {@link ConfigurationCodec}. */

@@ -128,12 +128,16 @@ final class MembershipChanger {
                     : Verdict.invalid(
                             id + " is a member already" + at(current.addresses().get(id)));
         }
-        return at(id, add.address(), current, current.withLearner(id, add.address()));
+        return at(id, add.address(), current, NextConfiguration.withLearner(current, id, add.address()));
     }
 
     private static Verdict move(MembershipChange.Move move, Configuration current) {
         return current.isMember(move.id())
-                ? at(move.id(), move.address(), current, current.withAddress(move.id(), move.address()))
+                ? at(
+                        move.id(),
+                        move.address(),
+                        current,
+                        NextConfiguration.withAddress(current, move.id(), move.address()))
                 : Verdict.invalid(move.id() + " is not a member of this group");
     }
 
@@ -171,7 +175,7 @@ final class MembershipChanger {
         }
         List<NodeId> voters = new ArrayList<>(current.voters());
         voters.add(id);
-        return Verdict.of(current.joint(voters));
+        return Verdict.of(NextConfiguration.joint(current, voters));
     }
 
     private static Verdict remove(NodeId id, Configuration current) {
@@ -179,7 +183,7 @@ final class MembershipChanger {
             return Verdict.of(current);
         }
         if (current.isLearner(id)) {
-            return Verdict.of(current.withoutLearner(id));
+            return Verdict.of(NextConfiguration.withoutLearner(current, id));
         }
         return withoutVoter(id, current);
     }
@@ -193,7 +197,7 @@ final class MembershipChanger {
         }
         List<NodeId> voters = new ArrayList<>(current.voters());
         voters.remove(id);
-        return Verdict.of(current.joint(voters));
+        return Verdict.of(NextConfiguration.joint(current, voters));
     }
 
     private Verdict replace(MembershipChange.Replace replace, Configuration current) {
@@ -214,7 +218,7 @@ final class MembershipChanger {
         List<NodeId> voters = new ArrayList<>(current.voters());
         voters.remove(leaving);
         voters.add(coming);
-        return Verdict.of(current.joint(voters));
+        return Verdict.of(NextConfiguration.joint(current, voters));
     }
 
     private Verdict lagging(NodeId id) {
@@ -237,7 +241,8 @@ final class MembershipChanger {
             return false;
         }
         if (current.isJoint()) {
-            replication.appendConfiguration(demoted.map(current::afterDemotion).orElseGet(current::afterJoint));
+            replication.appendConfiguration(demoted.map(voter -> NextConfiguration.afterDemotion(current, voter))
+                    .orElseGet(() -> NextConfiguration.afterJoint(current)));
             return false;
         }
         replication.forgetRemovedServers();

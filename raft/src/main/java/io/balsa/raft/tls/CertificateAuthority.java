@@ -79,13 +79,13 @@ public final class CertificateAuthority {
     /** @throws TlsFileException if the certificate and its key can't sign */
     static CertificateAuthority of(X509Certificate certificate, Path certificateFile, PrivateKey key, Path keyFile) {
         if (!key.getAlgorithm().equals("EC")) {
-            throw new TlsFileException(keyFile, "is not a key for ECDSA, which Balsa signs with", null);
+            throw PemFiles.unusable(keyFile, "is not a key for ECDSA, which Balsa signs with", null);
         }
         if (certificate.getBasicConstraints() < 0) {
-            throw new TlsFileException(certificateFile, "is not the certificate of an authority", null);
+            throw PemFiles.unusable(certificateFile, "is not the certificate of an authority", null);
         }
         if (CertificateDates.remaining(certificate).isNegative()) {
-            throw new TlsFileException(
+            throw PemFiles.unusable(
                     certificateFile,
                     "expired on " + CertificateDates.lastDay(certificate) + "; create a new one",
                     null);

@@ -102,7 +102,7 @@ public final class ClusterKey {
     }
 
     private static TlsFileException notAKey(Path file) {
-        return new TlsFileException(
+        return PemFiles.unusable(
                 file,
                 "is no cluster key; expected a file from balsa key create, balsa key public or balsa key client",
                 null);
@@ -112,7 +112,7 @@ public final class ClusterKey {
         try {
             return PemFiles.key(file, text, authority.getPublicKey(), file);
         } catch (TlsFileException e) {
-            throw new TlsFileException(
+            throw PemFiles.unusable(
                     file,
                     "has no usable private key for " + CertificateCheck.name(authority)
                             + "; a cluster key may hold only whole keys, as balsa key create writes them",
@@ -152,7 +152,7 @@ public final class ClusterKey {
     }
 
     private CertificateAuthority signer() {
-        return signer.orElseThrow(() -> new TlsFileException(
+        return signer.orElseThrow(() -> PemFiles.unusable(
                 file,
                 "is " + (client.isPresent() ? "a client's file" : "only the public part of a cluster key")
                         + "; this needs the whole key, as balsa key create writes it",

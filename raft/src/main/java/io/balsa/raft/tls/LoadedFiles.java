@@ -83,7 +83,7 @@ record LoadedFiles(
                     context(keys, new CertificateCheck(rules, options.authority(), CertificateCheck.Clients.NODES)),
                     clients);
         } catch (GeneralSecurityException e) {
-            throw new TlsFileException(options.authority(), "can't be used: " + e, e);
+            throw PemFiles.unusable(options.authority(), "can't be used: " + e, e);
         }
     }
 

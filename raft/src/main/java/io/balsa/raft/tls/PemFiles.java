@@ -37,6 +37,11 @@ final class PemFiles {
 
     private PemFiles() {}
 
+    /** The failure for a file that was read, but can't serve its purpose. The cause may be null. */
+    static TlsFileException unusable(Path file, String problem, Throwable cause) {
+        return new TlsFileException(file, problem, cause);
+    }
+
     /** All certificates of a file, in its order. There is at least one. */
     static List<X509Certificate> certificates(Path file) {
         return certificates(file, read(file));

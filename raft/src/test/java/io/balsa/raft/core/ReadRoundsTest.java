@@ -61,7 +61,7 @@ class ReadRoundsTest implements ClusterObserver {
     })
     void twoServersAreAQuorumOnlyOfFewVoters(String voters, String incoming, boolean isQuorum) {
         Configuration stable = Configuration.of(ids(voters));
-        Configuration configuration = incoming == null ? stable : stable.joint(ids(incoming));
+        Configuration configuration = incoming == null ? stable : NextConfiguration.joint(stable, ids(incoming));
         assertThat(Quorum.isFormedBy(configuration, NodeId.of("a"), NodeId.of("b")))
                 .isEqualTo(isQuorum);
     }

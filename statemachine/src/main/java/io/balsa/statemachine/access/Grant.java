@@ -25,11 +25,6 @@ public record Grant(Right right, String prefix) implements Comparable<Grant> {
         return new Grant(Right.ADMINISTER, "");
     }
 
-    boolean covers(Demand demand) {
-        return right == Right.ADMINISTER
-                || (demand.rights().contains(right) && demand.name().startsWith(prefix));
-    }
-
     @Override
     public int compareTo(Grant other) {
         return BY_RIGHT_AND_PREFIX.compare(this, other);

@@ -76,11 +76,16 @@ public final class UserRights {
             return isProven;
         }
         for (Grant grant : grants) {
-            if (grant.covers(demand)) {
+            if (covers(grant, demand)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean covers(Grant grant, Demand demand) {
+        return grant.right() == Right.ADMINISTER
+                || (demand.rights().contains(grant.right()) && demand.name().startsWith(grant.prefix()));
     }
 
     /** The part of a transaction that the user may not do; the demand itself if it has none. */

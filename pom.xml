@@ -158,13 +158,13 @@
     <mdep.analyze.skip>${balsa.checks.skip}</mdep.analyze.skip>
     <balsa.forbidden.loggers>
       @ignoreMissingClasses
-      @defaultMessage Its appenders may block the calling thread; use io.balsa.raft.logging.Log
+      @defaultMessage Its appenders may block the calling thread; use io.balsa.raft.internal.base.logging.Log
       org.slf4j.LoggerFactory#getLogger(**)
       java.lang.System#getLogger(**)
     </balsa.forbidden.loggers>
     <!-- Empty in modules that are no part of the product. -->
     <balsa.forbidden.files>
-      @defaultMessage Works differently on Windows; use io.balsa.raft.files.PlatformFiles
+      @defaultMessage Works differently on Windows; use io.balsa.raft.internal.platform.files.PlatformFiles
       java.nio.file.Files#move(**)
       java.io.File#renameTo(**)
       java.nio.channels.FileChannel#force(**)
@@ -567,120 +567,9 @@
             <legacyMode>true</legacyMode>
             <detectLinks>false</detectLinks>
             <detectJavaApiLink>false</detectJavaApiLink>
-            <!-- The API of applications. Public types that this list omits are internal. -->
-            <sourceFileIncludes>
-              <include>io/balsa/backends/**/*.java</include>
-              <include>io/balsa/cap/*.java</include>
-              <include>io/balsa/cap/availability/*Options.java</include>
-              <include>io/balsa/cap/availability/*Strategy.java</include>
-              <include>io/balsa/cap/availability/*Exception.java</include>
-              <include>io/balsa/cap/availability/RateLimit.java</include>
-              <include>io/balsa/cap/availability/RequestHealth.java</include>
-              <include>io/balsa/cap/detection/DetectionOptions.java</include>
-              <include>io/balsa/cap/detection/DetectionStrategy.java</include>
-              <include>io/balsa/cap/detection/PeerState.java</include>
-              <include>io/balsa/cap/gossip/Compression.java</include>
-              <include>io/balsa/cap/gossip/Copies.java</include>
-              <include>io/balsa/cap/gossip/GossipLimits.java</include>
-              <include>io/balsa/cap/gossip/core/Dot.java</include>
-              <include>io/balsa/cap/gossip/core/HybridTime.java</include>
-              <include>io/balsa/cap/gossip/core/MapOptions.java</include>
-              <include>io/balsa/cap/gossip/core/MergeStrategy.java</include>
-              <include>io/balsa/cap/gossip/core/Replica.java</include>
-              <include>io/balsa/cap/gossip/core/Synchronization.java</include>
-              <include>io/balsa/cap/gossip/core/Version.java</include>
-              <include>io/balsa/cap/gossip/core/VersionVector.java</include>
-              <include>io/balsa/cap/gossip/core/Versions.java</include>
-              <include>io/balsa/cap/map/**/*.java</include>
-              <include>io/balsa/contracts/**/*.java</include>
-              <include>io/balsa/discovery/**/*.java</include>
-              <include>io/balsa/lock/**/*.java</include>
-              <include>io/balsa/simulation/*.java</include>
-              <include>io/balsa/simulation/state/DiskStateCheck.java</include>
-              <include>io/balsa/simulation/state/Seeds.java</include>
-              <include>io/balsa/simulation/state/Simulated.java</include>
-              <include>io/balsa/simulation/state/SimulationFailure.java</include>
-              <include>io/balsa/simulation/state/StateSimulation.java</include>
-              <include>io/balsa/simulation/history/*.java</include>
-              <include>io/balsa/spring/**/*.java</include>
-              <include>io/balsa/testing/**/*.java</include>
-              <include>io/balsa/transaction/groups/**/*.java</include>
-              <include>io/balsa/transaction/saga/**/*.java</include>
-              <include>io/balsa/raft/*.java</include>
-              <include>io/balsa/raft/adapter/*Exception.java</include>
-              <include>io/balsa/raft/adapter/LogStorageKind.java</include>
-              <include>io/balsa/raft/client/*Exception.java</include>
-              <include>io/balsa/raft/client/RaftClient.java</include>
-              <include>io/balsa/raft/core/Configuration.java</include>
-              <include>io/balsa/raft/core/EntryType.java</include>
-              <include>io/balsa/raft/core/LogEntry.java</include>
-              <include>io/balsa/raft/core/MemberProgress.java</include>
-              <include>io/balsa/raft/core/MembershipChange.java</include>
-              <include>io/balsa/raft/core/NodeId.java</include>
-              <include>io/balsa/raft/core/Role.java</include>
-              <include>io/balsa/raft/node/CompactionPolicy.java</include>
-              <include>io/balsa/raft/node/FailureCounts.java</include>
-              <include>io/balsa/raft/node/Leadership.java</include>
-              <include>io/balsa/raft/node/NodeFigures.java</include>
-              <include>io/balsa/raft/node/RaftHost.java</include>
-              <include>io/balsa/raft/node/RaftNode.java</include>
-              <include>io/balsa/raft/node/RaftOptions.java</include>
-              <include>io/balsa/raft/node/RoleListener.java</include>
-              <include>io/balsa/raft/port/CommandFailedException.java</include>
-              <include>io/balsa/raft/port/Credentials.java</include>
-              <include>io/balsa/raft/port/DiskState.java</include>
-              <include>io/balsa/raft/port/MemberMessages.java</include>
-              <include>io/balsa/raft/port/Verifiable.java</include>
-              <include>io/balsa/raft/port/Verification.java</include>
-              <include>io/balsa/raft/port/NodeStatus.java</include>
-              <include>io/balsa/raft/port/CertificateLife.java</include>
-              <include>io/balsa/raft/port/ConnectionCounts.java</include>
-              <include>io/balsa/raft/port/Exclusion.java</include>
-              <include>io/balsa/raft/port/LeaderHint.java</include>
-              <include>io/balsa/raft/port/MemoryUse.java</include>
-              <include>io/balsa/raft/port/StateSize.java</include>
-              <include>io/balsa/raft/port/ClusterHealth.java</include>
-              <include>io/balsa/raft/port/Health.java</include>
-              <include>io/balsa/raft/port/NodeServices.java</include>
-              <include>io/balsa/raft/port/NodeState.java</include>
-              <include>io/balsa/raft/port/NotReadyException.java</include>
-              <include>io/balsa/raft/port/ReadConsistency.java</include>
-              <include>io/balsa/raft/port/Responses.java</include>
-              <include>io/balsa/raft/port/StateMachine.java</include>
-              <include>io/balsa/raft/port/StorageException.java</include>
-              <include>io/balsa/raft/port/Transport.java</include>
-              <include>io/balsa/raft/storage/EncryptionKey*.java</include>
-              <include>io/balsa/raft/tls/InsecureMode.java</include>
-              <include>io/balsa/raft/tls/TlsFileException.java</include>
-              <include>io/balsa/raft/tls/TlsOptions.java</include>
-              <include>io/balsa/statemachine/CoordinationStateMachine.java</include>
-              <include>io/balsa/statemachine/access/AccessEvent.java</include>
-              <include>io/balsa/statemachine/access/AccessObserver.java</include>
-              <include>io/balsa/statemachine/access/AuditLog.java</include>
-              <include>io/balsa/statemachine/access/Demand.java</include>
-              <include>io/balsa/statemachine/access/Grant.java</include>
-              <include>io/balsa/statemachine/access/Right.java</include>
-              <include>io/balsa/statemachine/node/CoordinationNode.java</include>
-              <include>io/balsa/statemachine/node/NodeMetrics.java</include>
-              <include>io/balsa/statemachine/node/NodeUser.java</include>
-              <include>io/balsa/statemachine/session/**/*.java</include>
-              <include>io/balsa/statemachine/tracing/**/*.java</include>
-              <include>io/balsa/statemachine/transaction/**/*.java</include>
-            </sourceFileIncludes>
+            <!-- The API of applications is everything else, except a few types that are tagged @hidden. -->
             <sourceFileExcludes>
-              <exclude>io/balsa/discovery/config/*.java</exclude>
-              <exclude>io/balsa/lock/observers/*.java</exclude>
-              <exclude>io/balsa/lock/partition/*.java</exclude>
-              <exclude>io/balsa/raft/CutTransport.java</exclude>
-              <exclude>io/balsa/raft/LocalNodes.java</exclude>
-              <exclude>io/balsa/raft/LocalGroup.java</exclude>
-              <exclude>io/balsa/simulation/history/CounterexampleText.java</exclude>
-              <exclude>io/balsa/simulation/history/HistoryReader.java</exclude>
-              <exclude>io/balsa/simulation/history/KnownModel.java</exclude>
-              <exclude>io/balsa/simulation/history/TimelinePage.java</exclude>
-              <exclude>io/balsa/simulation/history/TransactionModel.java</exclude>
-              <exclude>io/balsa/simulation/history/TransactionState.java</exclude>
-              <exclude>io/balsa/spring/internal/**/*.java</exclude>
+              <exclude>**/internal/**</exclude>
             </sourceFileExcludes>
             <!-- For the omitted types. Javadoc 17 crashes if it finds records on the source path instead. -->
             <additionalDependencies>
@@ -938,7 +827,7 @@
               ${balsa.forbidden.files}
             </signatures>
             <excludes>
-              <exclude>io/balsa/raft/files/PlatformFiles.class</exclude>
+              <exclude>io/balsa/raft/internal/platform/files/PlatformFiles.class</exclude>
             </excludes>
             <failOnUnsupportedJava>false</failOnUnsupportedJava>
           </configuration>
@@ -1191,6 +1080,9 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -122,7 +122,7 @@
             <configuration>
               <debuglevel>source,lines</debuglevel>
               <includes>
-                <include>io/balsa/statemachine/proto/**</include>
+                <include>io/balsa/statemachine/internal/proto/**</include>
               </includes>
             </configuration>
           </execution>
@@ -130,7 +130,7 @@
             <id>default-compile</id>
             <configuration>
               <excludes>
-                <exclude>io/balsa/statemachine/proto/**</exclude>
+                <exclude>io/balsa/statemachine/internal/proto/**</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -8,7 +8,7 @@
     <appender-ref ref="console"/>
   </root>
   <!-- Nodes complain of others that are not there yet, and of those that were closed before them. -->
-  <logger name="io.balsa.raft.network.peer.NettyGroupTransports" level="ERROR"/>
+  <logger name="io.balsa.raft.internal.network.peer.NettyGroupTransports" level="ERROR"/>
   <logger name="org.jgroups" level="ERROR"/>
   <logger name="io.microraft" level="ERROR"/>
   <logger name="com.alipay" level="OFF"/>

@@ -16,7 +16,8 @@ module io.balsa.cap {
     exports io.balsa.cap.gossip.core;
     exports io.balsa.cap.map;
     exports io.balsa.cap.map.registry;
-    // Which calls the methods of generated classes by reflection.
-    exports io.balsa.cap.proto to
+
+    // Protobuf calls the methods of generated classes by reflection.
+    exports io.balsa.cap.internal.proto to
             com.google.protobuf;
 }

@@ -17,8 +17,10 @@ module io.balsa.lock {
     exports io.balsa.lock.backend;
     exports io.balsa.lock.consul;
     exports io.balsa.lock.fencing;
-    exports io.balsa.lock.observers to
-            io.balsa.spring;
     exports io.balsa.lock.redis;
     exports io.balsa.lock.zookeeper;
+
+    // For Balsa's own modules.
+    exports io.balsa.lock.internal.observers to
+            io.balsa.spring;
 }

@@ -27,64 +27,91 @@ module io.balsa.raft {
     exports io.balsa.raft.core;
     exports io.balsa.raft.node;
     exports io.balsa.raft.port;
-    exports io.balsa.raft.memory;
-    exports io.balsa.raft.threads;
+    exports io.balsa.raft.storage;
     exports io.balsa.raft.tls;
-    // The parts of a node, for Balsa's own modules.
+
+    // For Balsa's own modules.
+    exports io.balsa.raft.internal.assembly to
+            io.balsa.spring,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.base.heap to
+            io.balsa.lock,
+            io.balsa.spring,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.base.libraries to
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.base.logging to
+            io.balsa.backends,
+            io.balsa.cap,
+            io.balsa.discovery,
+            io.balsa.lock,
+            io.balsa.simulation,
+            io.balsa.spring,
+            io.balsa.statemachine,
+            io.balsa.transaction;
+    exports io.balsa.raft.internal.client to
+            io.balsa.backends,
+            io.balsa.cap,
+            io.balsa.discovery,
+            io.balsa.lock,
+            io.balsa.simulation,
+            io.balsa.spring,
+            io.balsa.statemachine,
+            io.balsa.testing,
+            io.balsa.transaction;
+    exports io.balsa.raft.internal.client.engine to
+            io.balsa.cap,
+            io.balsa.lock,
+            io.balsa.statemachine,
+            io.balsa.transaction;
+    exports io.balsa.raft.internal.core to
+            io.balsa.simulation,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.group.metrics to
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.group.verify to
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.health to
+            io.balsa.cap,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.local to
+            io.balsa.statemachine,
+            io.balsa.testing;
+    exports io.balsa.raft.internal.members to
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.memory to
+            io.balsa.statemachine,
+            io.balsa.testing;
+    exports io.balsa.raft.internal.network.client to
+            io.balsa.cap,
+            io.balsa.simulation,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.network.connection to
+            io.balsa.cap,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.network.peer to
+            io.balsa.simulation,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.network.server to
+            io.balsa.simulation,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.network.tls to
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.network.wire to
+            io.balsa.simulation,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.node to
+            io.balsa.simulation;
     exports io.balsa.raft.internal.peers to
             io.balsa.cap,
             io.balsa.simulation,
             io.balsa.spring,
             io.balsa.statemachine;
-    exports io.balsa.raft.network.client to
-            io.balsa.cap,
-            io.balsa.simulation,
-            io.balsa.statemachine;
-    exports io.balsa.raft.network.connection to
-            io.balsa.cap,
-            io.balsa.statemachine;
-    exports io.balsa.raft.network.peer to
-            io.balsa.simulation,
-            io.balsa.statemachine;
-    exports io.balsa.raft.network.server to
-            io.balsa.simulation,
-            io.balsa.statemachine;
-    exports io.balsa.raft.network.wire to
-            io.balsa.simulation,
-            io.balsa.statemachine;
-    exports io.balsa.raft.client.engine to
-            io.balsa.cap,
-            io.balsa.lock,
-            io.balsa.statemachine,
-            io.balsa.transaction;
-    exports io.balsa.raft.files to
+    exports io.balsa.raft.internal.platform.files to
             io.balsa.discovery,
             io.balsa.lock,
             io.balsa.statemachine;
-    exports io.balsa.raft.health to
-            io.balsa.cap,
-            io.balsa.statemachine;
-    exports io.balsa.raft.heap to
-            io.balsa.lock,
-            io.balsa.spring,
-            io.balsa.statemachine;
-    exports io.balsa.raft.libraries to
-            io.balsa.statemachine;
-    exports io.balsa.raft.logging to
-            io.balsa.backends,
-            io.balsa.cap,
-            io.balsa.discovery,
-            io.balsa.lock,
-            io.balsa.simulation,
-            io.balsa.spring,
-            io.balsa.statemachine,
-            io.balsa.transaction;
-    exports io.balsa.raft.members to
-            io.balsa.simulation,
-            io.balsa.statemachine;
-    exports io.balsa.raft.metrics to
-            io.balsa.statemachine;
-    exports io.balsa.raft.pools to
+    exports io.balsa.raft.internal.platform.pools to
             io.balsa.backends,
             io.balsa.cap,
             io.balsa.discovery,
@@ -92,33 +119,38 @@ module io.balsa.raft {
             io.balsa.spring,
             io.balsa.statemachine,
             io.balsa.transaction;
-    exports io.balsa.raft.sessions to
+    exports io.balsa.raft.internal.platform.threads to
+            io.balsa.simulation,
             io.balsa.statemachine;
-    exports io.balsa.raft.storage to
+    exports io.balsa.raft.internal.port to
+            io.balsa.backends,
+            io.balsa.cap,
+            io.balsa.discovery,
+            io.balsa.lock,
+            io.balsa.simulation,
             io.balsa.spring,
+            io.balsa.statemachine,
+            io.balsa.testing,
+            io.balsa.transaction;
+    exports io.balsa.raft.internal.state.sessions to
             io.balsa.statemachine;
-    exports io.balsa.raft.storage.backup to
+    exports io.balsa.raft.internal.storage.backup to
             io.balsa.statemachine;
-    exports io.balsa.raft.storage.directory to
+    exports io.balsa.raft.internal.storage.directory to
             io.balsa.simulation,
             io.balsa.spring,
             io.balsa.statemachine;
-    exports io.balsa.raft.storage.files to
+    exports io.balsa.raft.internal.storage.files to
             io.balsa.statemachine;
-    exports io.balsa.raft.storage.metadata to
+    exports io.balsa.raft.internal.storage.metadata to
             io.balsa.simulation,
             io.balsa.spring;
-    exports io.balsa.raft.storage.snapshot to
+    exports io.balsa.raft.internal.storage.snapshot to
             io.balsa.simulation;
-    exports io.balsa.raft.storage.store to
+    exports io.balsa.raft.internal.storage.store to
             io.balsa.simulation;
-    exports io.balsa.raft.verify to
-            io.balsa.statemachine;
-    // Puts nodes together; applications use RaftGroup.
-    exports io.balsa.raft.assembly to
-            io.balsa.spring,
-            io.balsa.statemachine;
-    // Which calls the methods of generated classes by reflection.
-    exports io.balsa.raft.proto to
+
+    // Protobuf calls the methods of generated classes by reflection.
+    exports io.balsa.raft.internal.network.proto to
             com.google.protobuf;
 }

@@ -15,15 +15,28 @@ module io.balsa.statemachine {
     exports io.balsa.statemachine.session;
     exports io.balsa.statemachine.tracing;
     exports io.balsa.statemachine.transaction;
-    // For its blocking writes.
-    exports io.balsa.statemachine.client.engine to
+
+    // For Balsa's own modules.
+    exports io.balsa.statemachine.internal.access to
             io.balsa.cap;
+    exports io.balsa.statemachine.internal.client.engine to
+            io.balsa.cap;
+    exports io.balsa.statemachine.internal.node to
+            io.balsa.cap,
+            io.balsa.contracts,
+            io.balsa.simulation;
     exports io.balsa.statemachine.internal.services to
             io.balsa.discovery;
+    exports io.balsa.statemachine.internal.snapshot to
+            io.balsa.simulation;
+    exports io.balsa.statemachine.internal.state to
+            io.balsa.simulation,
+            io.balsa.transaction;
     exports io.balsa.statemachine.internal.watches to
             io.balsa.discovery;
+
     // Protobuf calls the methods of generated classes by reflection.
-    exports io.balsa.statemachine.proto to
+    exports io.balsa.statemachine.internal.proto to
             com.google.protobuf,
             io.balsa.simulation;
 }

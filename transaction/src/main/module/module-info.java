@@ -8,7 +8,8 @@ module io.balsa.transaction {
 
     exports io.balsa.transaction.groups;
     exports io.balsa.transaction.saga;
-    // Which calls the methods of generated classes by reflection.
-    exports io.balsa.transaction.proto to
+
+    // Protobuf calls the methods of generated classes by reflection.
+    exports io.balsa.transaction.internal.proto to
             com.google.protobuf;
 }

@@ -17,6 +17,9 @@ module io.balsa.backends {
     exports io.balsa.backends.consul to
             io.balsa.discovery,
             io.balsa.lock;
+    exports io.balsa.backends.internal.redis to
+            io.balsa.discovery,
+            io.balsa.lock;
     exports io.balsa.backends.redis to
             io.balsa.discovery,
             io.balsa.lock;

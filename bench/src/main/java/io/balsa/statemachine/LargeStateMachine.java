@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
-import io.balsa.statemachine.state.tables.StateMachineLimits;
+import io.balsa.statemachine.internal.state.StateLimit;
+import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
 
 /**
  * Makes state machines with higher limits than a cluster has, to measure how they grow.

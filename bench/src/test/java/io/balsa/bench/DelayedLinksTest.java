@@ -2,7 +2,7 @@ package io.balsa.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

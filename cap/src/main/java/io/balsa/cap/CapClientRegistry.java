@@ -1,20 +1,20 @@
 package io.balsa.cap;
 
 import com.google.protobuf.ByteString;
+import io.balsa.cap.internal.proto.CapRequest;
+import io.balsa.cap.internal.proto.CapRequest.Kind;
 import io.balsa.cap.map.registry.RegistryOptions;
-import io.balsa.cap.proto.CapRequest;
-import io.balsa.cap.proto.CapRequest.Kind;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.backend.DescribedRegistry;
 import io.balsa.discovery.backend.InstanceJson;
 import io.balsa.discovery.backend.RegistryListener;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;

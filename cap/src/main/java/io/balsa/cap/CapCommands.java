@@ -1,8 +1,8 @@
 package io.balsa.cap;
 
-import io.balsa.cap.proto.CapAnswer;
-import io.balsa.cap.proto.CapRequest;
-import io.balsa.raft.port.RaftService;
+import io.balsa.cap.internal.proto.CapAnswer;
+import io.balsa.cap.internal.proto.CapRequest;
+import io.balsa.raft.internal.port.RaftService;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

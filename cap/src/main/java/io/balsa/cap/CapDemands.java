@@ -1,9 +1,9 @@
 package io.balsa.cap;
 
-import io.balsa.cap.proto.CapRequest;
+import io.balsa.cap.internal.proto.CapRequest;
 import io.balsa.statemachine.access.Demand;
-import io.balsa.statemachine.access.Demands;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.access.Demands;
 import java.util.Optional;
 import java.util.Set;
 

@@ -3,7 +3,7 @@ package io.balsa.cap;
 import io.balsa.cap.gossip.Copies;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.PolicyRules;
+import io.balsa.raft.internal.health.PolicyRules;
 import io.balsa.raft.port.Health;
 import java.util.ArrayList;
 import java.util.Comparator;

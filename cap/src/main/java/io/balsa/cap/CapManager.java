@@ -3,16 +3,16 @@ package io.balsa.cap;
 import io.balsa.cap.CapRules.Observation;
 import io.balsa.cap.CapRules.Position;
 import io.balsa.cap.availability.RequestHealth;
-import io.balsa.cap.detection.DetectionCodec;
-import io.balsa.cap.detection.PartitionDetector;
-import io.balsa.cap.detection.PartitionDetector.Outgoing;
 import io.balsa.cap.detection.PeerState;
 import io.balsa.cap.gossip.Copies;
+import io.balsa.cap.internal.detection.DetectionCodec;
+import io.balsa.cap.internal.detection.PartitionDetector;
+import io.balsa.cap.internal.detection.PartitionDetector.Outgoing;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.SchedulingPool;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.pools.SchedulingPool;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.SystemClock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +84,8 @@ public final class CapManager implements AutoCloseable {
         this.clock = clock;
         rules = new CapRules(options);
         requests = new RequestHealth(options.availability().degradation(), clock::nanoTime);
-        detector = options.detection()
-                .strategy()
-                .create(node.id(), options.detection(), node.id().hashCode() ^ clock.nanoTime());
+        detector =
+                PartitionDetector.of(node.id(), options.detection(), node.id().hashCode() ^ clock.nanoTime());
         position = rules.begin(node.id(), detect(), millis());
     }
 

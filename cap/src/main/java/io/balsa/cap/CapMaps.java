@@ -1,12 +1,12 @@
 package io.balsa.cap;
 
-import io.balsa.cap.gossip.MemberGossip;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MergeStrategy;
+import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;
-import io.balsa.raft.logging.FallibleTask;
+import io.balsa.raft.internal.base.logging.FallibleTask;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Optional;
 

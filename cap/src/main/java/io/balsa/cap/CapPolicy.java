@@ -1,6 +1,6 @@
 package io.balsa.cap;
 
-import io.balsa.raft.health.RequestPolicy;
+import io.balsa.raft.internal.health.RequestPolicy;
 import io.balsa.raft.port.Health;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.List;

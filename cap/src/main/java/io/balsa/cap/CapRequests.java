@@ -1,9 +1,9 @@
 package io.balsa.cap;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.cap.proto.CapAnswer;
-import io.balsa.cap.proto.CapRequest;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.cap.internal.proto.CapAnswer;
+import io.balsa.cap.internal.proto.CapRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;

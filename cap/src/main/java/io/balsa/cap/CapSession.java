@@ -1,8 +1,8 @@
 package io.balsa.cap;
 
-import io.balsa.cap.availability.DegradableReads;
 import io.balsa.cap.availability.DegradationStrategy;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.cap.internal.availability.DegradableReads;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.ServiceList;

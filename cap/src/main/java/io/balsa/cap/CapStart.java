@@ -1,8 +1,8 @@
 package io.balsa.cap;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.RaftService;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Optional;
 import java.util.Set;

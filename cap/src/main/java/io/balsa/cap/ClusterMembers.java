@@ -1,6 +1,6 @@
 package io.balsa.cap;
 
-import io.balsa.cap.gossip.MapMembers;
+import io.balsa.cap.internal.gossip.MapMembers;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Exclusion;

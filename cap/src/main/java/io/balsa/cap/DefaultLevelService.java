@@ -1,12 +1,12 @@
 package io.balsa.cap;
 
 import com.google.protobuf.ByteString;
-import io.balsa.cap.proto.CapAnswer;
-import io.balsa.cap.proto.CapRequest;
-import io.balsa.raft.network.client.RaftConnection;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
+import io.balsa.cap.internal.proto.CapAnswer;
+import io.balsa.cap.internal.proto.CapRequest;
+import io.balsa.raft.internal.network.client.RaftConnection;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.balsa.cap;
 
-import io.balsa.cap.gossip.GossipNode;
-import io.balsa.cap.gossip.MapRecovery;
-import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.cap.internal.gossip.GossipNode;
+import io.balsa.cap.internal.gossip.MapRecovery;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.HealthVerdict;
-import io.balsa.raft.health.RequestPolicy;
-import io.balsa.raft.logging.FallibleTask;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.FallibleTask;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.health.HealthVerdict;
+import io.balsa.raft.internal.health.RequestPolicy;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.statemachine.node.CoordinationNode;

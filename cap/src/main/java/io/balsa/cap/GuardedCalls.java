@@ -1,11 +1,11 @@
 package io.balsa.cap;
 
 import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.CounterOverflowException;
 import io.balsa.statemachine.session.InvalidRequestException;
 import java.time.temporal.ChronoUnit;

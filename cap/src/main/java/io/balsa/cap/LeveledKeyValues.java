@@ -1,9 +1,9 @@
 package io.balsa.cap;
 
-import io.balsa.cap.availability.DegradableReads;
 import io.balsa.cap.availability.DegradedException;
+import io.balsa.cap.internal.availability.DegradableReads;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.client.engine.BlockingCall;
+import io.balsa.statemachine.internal.client.engine.BlockingCall;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
 import io.balsa.statemachine.session.KeyChangeListener;

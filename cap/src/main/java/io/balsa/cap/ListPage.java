@@ -1,6 +1,6 @@
 package io.balsa.cap;
 
-import io.balsa.cap.proto.CapAnswer;
+import io.balsa.cap.internal.proto.CapAnswer;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;

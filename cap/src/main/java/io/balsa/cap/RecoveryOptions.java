@@ -1,7 +1,7 @@
 package io.balsa.cap;
 
 import io.balsa.cap.gossip.core.MergeStrategy;
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -2,7 +2,7 @@ package io.balsa.cap;
 
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.core.Synchronization;
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -31,12 +31,12 @@ class CapArchitectureTest {
     @ArchTest
     static final ArchRule CORES_ARE_PURE = classes()
             .that()
-            .resideInAnyPackage("io.balsa.cap.detection..", "io.balsa.cap.gossip.core..")
+            .resideInAnyPackage("io.balsa.cap..detection", "io.balsa.cap..gossip.core")
             .should()
             .onlyDependOnClassesThat(or(
                     resideInAnyPackage(
-                            "io.balsa.cap.detection..",
-                            "io.balsa.cap.gossip.core..",
+                            "io.balsa.cap..detection",
+                            "io.balsa.cap..gossip.core",
                             "java.lang",
                             "java.lang.invoke",
                             "java.lang.runtime",
@@ -51,7 +51,7 @@ class CapArchitectureTest {
     @ArchTest
     static final ArchRule CORES_ASK_THE_SYSTEM_NOTHING = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.cap.detection..", "io.balsa.cap.gossip.core..")
+            .resideInAnyPackage("io.balsa.cap..detection", "io.balsa.cap..gossip.core")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()
@@ -62,7 +62,7 @@ class CapArchitectureTest {
     @ArchTest
     static final ArchRule PARTS_DO_NOT_KNOW_THE_MANAGER = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.cap.detection..", "io.balsa.cap.availability..", "io.balsa.cap.gossip..")
+            .resideInAnyPackage("io.balsa.cap..detection", "io.balsa.cap..availability", "io.balsa.cap..gossip..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.balsa.cap");

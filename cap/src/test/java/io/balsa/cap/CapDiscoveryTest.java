@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.GossipLimits;
-import io.balsa.cap.gossip.MemoryNetwork;
 import io.balsa.cap.gossip.core.MapOptions;
+import io.balsa.cap.internal.gossip.MemoryNetwork;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.cap.map.registry.MapRegistry;
 import io.balsa.cap.map.registry.RegistryOptions;

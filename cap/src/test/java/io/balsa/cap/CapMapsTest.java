@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.gossip.MemoryNetwork;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Synchronization;
+import io.balsa.cap.internal.gossip.MemoryNetwork;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;

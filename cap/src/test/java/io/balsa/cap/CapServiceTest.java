@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cap.detection.PeerState;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.gossip.MemoryNetwork;
+import io.balsa.cap.internal.gossip.MemoryNetwork;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;

@@ -3,7 +3,7 @@ package io.balsa.cap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.cap.proto.CapAnswer;
+import io.balsa.cap.internal.proto.CapAnswer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -4,9 +4,9 @@ import io.balsa.cap.detection.DetectionStrategy;
 import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Replica;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.Clock;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -496,7 +496,7 @@ public final class SimulatedPartitions implements Clock {
             askedStep = steps;
         }
 
-        /** As {@link io.balsa.cap.gossip.MapRecovery} does it. */
+        /** As {@link io.balsa.cap.internal.gossip.MapRecovery} does it. */
         @Override
         public boolean areMapsEqual() {
             boolean isDone = map.answered(question).size() == members.size() - 1

@@ -1,15 +1,15 @@
 package io.balsa.cap;
 
-import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.HardState;
-import io.balsa.raft.core.Input;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.core.LogReader;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.CoreOptions;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.LogReader;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

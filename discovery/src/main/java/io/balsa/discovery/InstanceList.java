@@ -1,6 +1,6 @@
 package io.balsa.discovery;
 
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
 import java.util.Comparator;

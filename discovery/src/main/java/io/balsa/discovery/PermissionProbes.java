@@ -2,8 +2,8 @@ package io.balsa.discovery;
 
 import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.balsa.discovery;
 
 import io.balsa.discovery.backend.RegistryBackend;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.OutcomeUnknownException;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.port.Backoff;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,12 +2,12 @@ package io.balsa.discovery;
 
 import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.discovery.balance.HealthCheckConfig;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.services.InstanceRules;
 import io.balsa.statemachine.session.InvalidRequestException;

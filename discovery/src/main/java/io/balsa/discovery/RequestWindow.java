@@ -1,7 +1,7 @@
 package io.balsa.discovery;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.client.Futures;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

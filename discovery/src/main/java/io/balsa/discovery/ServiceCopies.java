@@ -1,7 +1,7 @@
 package io.balsa.discovery;
 
 import io.balsa.discovery.backend.RegistryBackend;
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.Map;

@@ -10,11 +10,11 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.balsa.raft.port.Backoff;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.NettyVersions;
+import io.balsa.raft.internal.port.Backoff;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.NettyVersions;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.port.SystemClock;
 import java.util.stream.Stream;
 
 /** The allowed dependencies of service discovery, see ARCHITECTURE.md. */
@@ -33,7 +33,7 @@ class DiscoveryArchitectureTest {
     /** An application that embeds only Balsa's own registry needs no client of another one. */
     @ArchTest
     static final ArchRule DISCOVERY_KNOWS_SESSIONS_ONLY =
-            onlyKnow("io.balsa.discovery", "com.fasterxml.jackson.core..", "io.balsa.raft.files");
+            onlyKnow("io.balsa.discovery", "com.fasterxml.jackson.core..", "io.balsa.raft.internal.platform.files");
 
     @ArchTest
     static final ArchRule BACKENDS_KNOW_NO_CLIENT =
@@ -41,7 +41,7 @@ class DiscoveryArchitectureTest {
 
     @ArchTest
     static final ArchRule REDIS_KNOWS_ITS_CLIENT =
-            onlyKnow("io.balsa.discovery.redis..", "io.balsa.backends", "io.balsa.backends.redis..", "io.lettuce..");
+            onlyKnow("io.balsa.discovery.redis..", "io.balsa.backends", "io.balsa.backends..redis", "io.lettuce..");
 
     @ArchTest
     static final ArchRule CONSUL_KNOWS_ITS_CLIENT = onlyKnow(
@@ -67,13 +67,15 @@ class DiscoveryArchitectureTest {
                         Stream.of(
                                 module,
                                 "java..",
-                                "io.balsa.raft.logging",
-                                "io.balsa.raft.pools",
+                                "io.balsa.raft.internal.base.logging",
+                                "io.balsa.raft.internal.platform.pools",
                                 "io.balsa.discovery",
                                 "io.balsa.discovery.backend..",
                                 "io.balsa.statemachine.session..",
-                                "io.balsa.statemachine.internal..",
-                                "io.balsa.raft.client.."))
+                                "io.balsa.statemachine.internal.services",
+                                "io.balsa.statemachine.internal.watches",
+                                "io.balsa.raft.client",
+                                "io.balsa.raft.internal.client.."))
                 .toArray(String[]::new);
         return classes()
                 .that()
@@ -85,7 +87,6 @@ class DiscoveryArchitectureTest {
                         equivalentTo(Clock.class),
                         equivalentTo(NettyVersions.class),
                         equivalentTo(SystemClock.class),
-                        equivalentTo(ReadConsistency.class)))
-                .allowEmptyShould(true);
+                        equivalentTo(ReadConsistency.class)));
     }
 }

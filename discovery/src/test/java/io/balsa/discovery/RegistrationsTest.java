@@ -3,7 +3,7 @@ package io.balsa.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.OutcomeUnknownException;
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

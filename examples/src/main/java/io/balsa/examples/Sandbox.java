@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
  * the directory is deleted. Thread-safe.
  */
 public final class Sandbox {
+    private static final int MAX_TRIES = 1_000;
+
     private final Path directory = Files.createTempDirectory("balsa-example-");
     // Guarded by this.
     private final List<Process> processes = new ArrayList<>();
@@ -56,18 +59,34 @@ public final class Sandbox {
 
     /** Addresses of this machine where nothing listens. */
     public static List<String> freeAddresses(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<String> addresses = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket socket = new ServerSocket(0);
-            sockets.add(socket);
-            addresses.add("localhost:" + socket.getLocalPort());
+        return freePorts(count).stream().map(port -> "localhost:" + port).toList();
+    }
+
+    /**
+     * Different ports where nothing listens. They are below those that systems give to outgoing connections, which
+     * could otherwise take the port of a process that restarts.
+     */
+    public static List<Integer> freePorts(int count) throws IOException {
+        List<Integer> ports = new Random()
+                .ints(MAX_TRIES, 2_000, 12_000)
+                .distinct()
+                .filter(Sandbox::isFree)
+                .limit(count)
+                .boxed()
+                .toList();
+        if (ports.size() < count) {
+            throw new IOException("this machine has no " + count + " free ports from 2000 to 11999");
         }
-        // Closed after all are chosen, so that no port is chosen twice.
-        for (ServerSocket socket : sockets) {
-            socket.close();
+        return ports;
+    }
+
+    private static boolean isFree(int port) {
+        try {
+            new ServerSocket(port).close();
+            return true;
+        } catch (IOException inUse) {
+            return false;
         }
-        return addresses;
     }
 
     private synchronized void clean() {

@@ -1,7 +1,7 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;

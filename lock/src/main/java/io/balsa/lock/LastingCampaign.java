@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Registration;
 import java.util.concurrent.CompletableFuture;

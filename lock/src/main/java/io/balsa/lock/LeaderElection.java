@@ -1,7 +1,7 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.Uninterrupted;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockListener;
 import io.balsa.statemachine.session.LockWatch;

@@ -1,7 +1,7 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

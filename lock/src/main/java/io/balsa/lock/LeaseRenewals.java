@@ -1,7 +1,7 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Futures;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

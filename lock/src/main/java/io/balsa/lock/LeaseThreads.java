@@ -1,10 +1,10 @@
 package io.balsa.lock;
 
 import io.balsa.lock.backend.LockBackend;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.ClientMachine;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 

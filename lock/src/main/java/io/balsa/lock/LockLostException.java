@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.Futures;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 
 /** A lock was not free in time. */

@@ -1,16 +1,16 @@
 package io.balsa.lock;
 
-import io.balsa.lock.observers.EnclosingTransactions;
-import io.balsa.lock.observers.SourcedLease;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Futures;
+import io.balsa.lock.internal.observers.EnclosingTransactions;
+import io.balsa.lock.internal.observers.SourcedLease;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.Uninterrupted;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.ThreadShortage;
-import io.balsa.raft.pools.Urgent;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
+import io.balsa.raft.internal.platform.pools.Urgent;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;

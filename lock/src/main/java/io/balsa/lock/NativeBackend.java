@@ -2,8 +2,8 @@ package io.balsa.lock;
 
 import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
-import io.balsa.raft.client.ClientMachine;
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockInfo;

@@ -1,14 +1,14 @@
 package io.balsa.lock;
 
-import io.balsa.lock.partition.GroupChanges;
-import io.balsa.lock.partition.GroupKeys;
-import io.balsa.lock.partition.Instance;
-import io.balsa.lock.partition.PartitionThreads;
-import io.balsa.lock.partition.Settings;
-import io.balsa.lock.partition.Work;
+import io.balsa.lock.internal.partition.GroupChanges;
+import io.balsa.lock.internal.partition.GroupKeys;
+import io.balsa.lock.internal.partition.Instance;
+import io.balsa.lock.internal.partition.PartitionThreads;
+import io.balsa.lock.internal.partition.Settings;
+import io.balsa.lock.internal.partition.Work;
 import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;

@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.statemachine.session.Registration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

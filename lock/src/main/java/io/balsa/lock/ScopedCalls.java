@@ -1,10 +1,10 @@
 package io.balsa.lock;
 
-import io.balsa.lock.observers.EnclosingTransactions;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.client.WorkInterrupter;
-import io.balsa.raft.pools.Urgent;
+import io.balsa.lock.internal.observers.EnclosingTransactions;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.WorkInterrupter;
+import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.lock.observers.EnclosingTransactions;
+import io.balsa.lock.internal.observers.EnclosingTransactions;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.balsa.lock;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.Urgent;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;

@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.lock.observers.EnclosingTransactions.Share;
+import io.balsa.lock.internal.observers.EnclosingTransactions.Share;
 import java.util.concurrent.CompletableFuture;
 
 /**

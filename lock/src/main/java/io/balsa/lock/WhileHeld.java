@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.client.WorkInterrupter;
-import io.balsa.raft.pools.Urgent;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.WorkInterrupter;
+import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.Objects;
 import java.util.Optional;

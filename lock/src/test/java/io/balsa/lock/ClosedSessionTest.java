@@ -1,8 +1,8 @@
 package io.balsa.lock;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;

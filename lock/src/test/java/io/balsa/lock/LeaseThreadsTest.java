@@ -2,7 +2,7 @@ package io.balsa.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.testrules.TestTimeouts;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;

@@ -11,13 +11,13 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.balsa.raft.port.Backoff;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.DaemonThreads;
-import io.balsa.raft.port.NettyVersions;
-import io.balsa.raft.port.SystemClock;
-import io.balsa.statemachine.FormatVersions;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.raft.internal.port.Backoff;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.DaemonThreads;
+import io.balsa.raft.internal.port.NettyVersions;
+import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.stream.Stream;
 
 /** The allowed dependencies between the modules below the locks, see ARCHITECTURE.md. */
@@ -39,18 +39,21 @@ class LockArchitectureTest {
     /** Keeps the backends independent of each other and of the server's parts. */
     @ArchTest
     static final ArchRule LOCKS_KNOW_SESSIONS_AND_NOT_WHAT_IS_BELOW = onlyKnow(
-            "io.balsa.lock", "io.balsa.lock.observers", "io.balsa.lock.partition", "io.balsa.statemachine.transaction");
+            "io.balsa.lock",
+            "io.balsa.lock.internal.observers",
+            "io.balsa.lock.internal.partition",
+            "io.balsa.statemachine.transaction");
 
     @ArchTest
     static final ArchRule PARTITIONS_KNOW_KEYS_AND_TRANSACTIONS =
-            onlyKnow("io.balsa.lock.partition", "io.balsa.statemachine.transaction");
+            onlyKnow("io.balsa.lock.internal.partition", "io.balsa.statemachine.transaction");
 
     /**
      * An application with Balsa's own locks needs no client of another service, because only the package of that service uses it.
      */
     @ArchTest
     static final ArchRule LOCKS_OF_REDIS_KNOW_ITS_CLIENT =
-            onlyKnow("io.balsa.lock.redis..", "io.balsa.backends", "io.balsa.backends.redis..", "io.lettuce..");
+            onlyKnow("io.balsa.lock.redis..", "io.balsa.backends", "io.balsa.backends..redis", "io.lettuce..");
 
     @ArchTest
     static final ArchRule LOCKS_OF_ZOOKEEPER_KNOW_ITS_CLIENT = onlyKnow(
@@ -70,7 +73,7 @@ class LockArchitectureTest {
 
     @ArchTest
     static final ArchRule FENCES_KNOW_NO_SERVICE =
-            onlyKnow("io.balsa.lock.fencing..", "java.sql..", "io.balsa.raft.files");
+            onlyKnow("io.balsa.lock.fencing..", "java.sql..", "io.balsa.raft.internal.platform.files");
 
     /** All packages may also use the clock for leases. */
     private static ArchRule onlyKnow(String locks, String... others) {
@@ -79,13 +82,14 @@ class LockArchitectureTest {
                         Stream.of(
                                 locks,
                                 "java..",
-                                "io.balsa.raft.logging",
-                                "io.balsa.raft.pools",
+                                "io.balsa.raft.internal.base.logging",
+                                "io.balsa.raft.internal.platform.pools",
                                 "io.balsa.lock",
                                 "io.balsa.lock.backend..",
                                 "io.balsa.statemachine.session..",
-                                "io.balsa.raft.client..",
-                                "io.balsa.raft.heap"))
+                                "io.balsa.raft.client",
+                                "io.balsa.raft.internal.client..",
+                                "io.balsa.raft.internal.base.heap"))
                 .toArray(String[]::new);
         return classes()
                 .that()
@@ -133,13 +137,15 @@ class LockArchitectureTest {
     @ArchTest
     static final ArchRule SESSIONS_KNOW_NO_NODE = noClasses()
             .that()
-            .resideInAnyPackage("io.balsa.statemachine.session..", "io.balsa.statemachine.client..")
+            .resideInAnyPackage("io.balsa.statemachine.session..", "io.balsa.statemachine.internal.client..")
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                             "io.balsa.statemachine",
-                            "io.balsa.statemachine.node..",
-                            "io.balsa.raft.node..",
-                            "io.balsa.raft.core..")
+                            "io.balsa.statemachine..node",
+                            "io.balsa.statemachine.internal.snapshot",
+                            "io.balsa.statemachine.internal.state..",
+                            "io.balsa.raft..node..",
+                            "io.balsa.raft..core")
                     .and(not(equivalentTo(FormatVersions.class)))
                     .and(not(equivalentTo(StateLimit.class))));
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;

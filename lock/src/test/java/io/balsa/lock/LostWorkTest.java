@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.lock.LockLostException.Outcome;
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.SessionExpiredException;
 import io.balsa.testrules.TestTimeouts;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.Session;

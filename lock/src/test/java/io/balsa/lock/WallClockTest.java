@@ -11,7 +11,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.port.SystemClock;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,8 +86,9 @@ class WallClockTest {
                 .resideInAnyPackage(
                         "io.balsa.lock..",
                         "io.balsa.statemachine.session..",
-                        "io.balsa.statemachine.client..",
-                        "io.balsa.raft.node..")
+                        "io.balsa.statemachine.internal.client..",
+                        "io.balsa.raft.node..",
+                        "io.balsa.raft.internal.node..")
                 .and(not(describe(
                         "only wait",
                         type -> THOSE_THAT_ONLY_WAIT.contains(type.getSimpleName())

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.peer.NettyGroupTransports;
+import io.balsa.raft.internal.network.peer.NettyGroupTransports;
 import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.balsa.raft;
 
-import io.balsa.raft.health.ValidatorProbe;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.health.ValidatorProbe;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.raft.sessions.SessionCommand;
-import io.balsa.raft.threads.Task;
-import io.balsa.raft.threads.TaskSlot;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

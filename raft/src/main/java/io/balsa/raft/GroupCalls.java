@@ -1,17 +1,17 @@
 package io.balsa.raft;
 
-import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.engine.MemberChanges;
+import io.balsa.raft.internal.group.reads.FunctionReads;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.node.RaftNode;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.reads.FunctionReads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

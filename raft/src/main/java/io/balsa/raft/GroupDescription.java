@@ -1,26 +1,26 @@
 package io.balsa.raft;
 
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.assembly.NodeMemory;
-import io.balsa.raft.assembly.NodeSettings;
-import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.NodeMemory;
+import io.balsa.raft.internal.assembly.NodeSettings;
+import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.BatchingExecutor;
+import io.balsa.raft.internal.group.workers.WorkerPool;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.network.connection.NetworkThreads;
+import io.balsa.raft.internal.network.connection.Tls;
+import io.balsa.raft.internal.network.wire.ClientPurpose;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.network.connection.NetworkThreads;
-import io.balsa.raft.network.connection.Tls;
-import io.balsa.raft.network.wire.ClientPurpose;
+import io.balsa.raft.internal.platform.pools.RetryingExecutor;
+import io.balsa.raft.internal.port.TaskLoop;
+import io.balsa.raft.internal.storage.log.LogKinds;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.pools.RetryingExecutor;
-import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.log.LogKinds;
 import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
-import io.balsa.raft.workers.WorkerPool;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -335,7 +335,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         return members;
     }
 
-    /** See {@link io.balsa.raft.assembly.NodeSecurity#open}. */
+    /** See {@link io.balsa.raft.internal.assembly.NodeSecurity#open}. */
     Tls openTls(Map<NodeId, HostAndPort> members) {
         return settings.security.open(settings, members.get(id), List.of());
     }

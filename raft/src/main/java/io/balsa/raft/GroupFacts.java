@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.health.HostMonitor;
-import io.balsa.raft.tls.TlsContext;
+import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.health.HostMonitor;
+import io.balsa.raft.internal.network.tls.TlsContext;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.internal.port.MemberCommands;
 import java.util.Optional;
 
 /**

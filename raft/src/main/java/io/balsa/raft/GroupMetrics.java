@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.metrics.RaftMeters;
+import io.balsa.raft.internal.group.metrics.RaftMeters;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.RaftNode;
 import io.micrometer.core.instrument.MeterRegistry;

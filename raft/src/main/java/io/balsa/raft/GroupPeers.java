@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
-import io.balsa.raft.network.peer.NettyGroupTransports;
+import io.balsa.raft.internal.hosts.placement.LeaderPriorities;
+import io.balsa.raft.internal.network.peer.NettyGroupTransports;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.placement.LeaderPriorities;
-import io.balsa.raft.sessions.SessionCommand;
 
 /** What the hosts of groups tell each other beside Raft's messages. */
 record GroupPeers(NettyGroupTransports transports, LeaderPriorities priorities, ApplicationVersions versions) {

@@ -1,10 +1,10 @@
 package io.balsa.raft;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.engine.Dispatcher;
-import io.balsa.raft.client.engine.MemberPoller;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.peer.GroupLinks;
+import io.balsa.raft.internal.client.engine.Dispatcher;
+import io.balsa.raft.internal.client.engine.MemberPoller;
+import io.balsa.raft.internal.network.peer.GroupLinks;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

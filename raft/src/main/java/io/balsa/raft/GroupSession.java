@@ -1,12 +1,12 @@
 package io.balsa.raft;
 
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.Uninterrupted;
-import io.balsa.raft.client.engine.GroupProposer;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.engine.GroupProposer;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.internal.hosts.catalog.HostsView;
+import io.balsa.raft.internal.port.MemberCommands;
 import java.util.Optional;
 
 /** The ways out that messages name on a host of many groups, whose data directory the other groups still need. */

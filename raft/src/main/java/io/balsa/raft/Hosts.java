@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.balsa.raft;
 
 import io.balsa.raft.SharedStoreCheck.SharedStoreException;
-import io.balsa.raft.hosted.EmptySnapshotException;
+import io.balsa.raft.internal.state.hosted.EmptySnapshotException;
+import io.balsa.raft.internal.state.spill.HeldSnapshot;
+import io.balsa.raft.internal.state.spill.SpillingOutput;
 import io.balsa.raft.port.StateMachine.Snapshot;
-import io.balsa.raft.spill.HeldSnapshot;
-import io.balsa.raft.spill.SpillingOutput;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

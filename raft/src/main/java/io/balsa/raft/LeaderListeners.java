@@ -2,12 +2,12 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.health.Activities;
-import io.balsa.raft.health.Part;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.health.Activities;
+import io.balsa.raft.internal.health.Part;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.node.RoleListener;
-import io.balsa.raft.port.SystemClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +152,7 @@ final class LeaderListeners implements RoleListener {
         later(this::updateLeadership);
     }
 
-    /** See {@link io.balsa.raft.hosted.HostedMachine#onMembers}. */
+    /** See {@link io.balsa.raft.internal.state.hosted.HostedMachine#onMembers}. */
     void membersApplied(Configuration now) {
         appliedMembers = now;
         onMembersApplied.run();

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.local.CutTransport;
+import io.balsa.raft.internal.local.LocalNodes;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.Map;
@@ -12,7 +14,10 @@ import java.util.function.Function;
  * Thread-safe.
  *
  * @param <M> the type of the state
+ *
+ * @hidden It stays in this package for access to the transport of a group.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class LocalGroup<M> extends LocalNodes<RaftGroup<M>> {
     private final Function<RaftGroup.Builder<Void>, RaftGroup.Builder<M>> description;
 

@@ -1,17 +1,17 @@
 package io.balsa.raft;
 
-import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.connection.NetworkThreads;
+import io.balsa.raft.internal.network.connection.Tls;
+import io.balsa.raft.internal.network.peer.GroupLinks;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.connection.NetworkThreads;
-import io.balsa.raft.network.connection.Tls;
-import io.balsa.raft.network.peer.GroupLinks;
-import io.balsa.raft.pools.RetryingExecutor;
-import io.balsa.raft.port.GroupNames;
+import io.balsa.raft.internal.platform.pools.RetryingExecutor;
+import io.balsa.raft.internal.port.GroupNames;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TlsOptions;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.catalog.ManualStarts;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.hosts.catalog.ManualStarts;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.NodeServices;

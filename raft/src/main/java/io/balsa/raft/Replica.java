@@ -1,16 +1,16 @@
 package io.balsa.raft;
 
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.internal.group.verify.StoreDigest;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
+import io.balsa.raft.internal.state.sessions.GroupSessions;
+import io.balsa.raft.internal.state.spill.HeldSnapshot;
+import io.balsa.raft.internal.storage.directory.GroupLayout;
+import io.balsa.raft.internal.storage.directory.StateKind;
+import io.balsa.raft.internal.storage.store.DiskMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Verifiable;
-import io.balsa.raft.sessions.GroupSessions;
-import io.balsa.raft.spill.HeldSnapshot;
-import io.balsa.raft.storage.directory.GroupLayout;
-import io.balsa.raft.storage.directory.StateKind;
-import io.balsa.raft.storage.store.DiskMachine;
-import io.balsa.raft.verify.StoreDigest;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

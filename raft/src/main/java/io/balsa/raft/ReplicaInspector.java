@@ -1,12 +1,12 @@
 package io.balsa.raft;
 
-import io.balsa.raft.catalog.HostCalls;
+import io.balsa.raft.internal.hosts.catalog.HostCalls;
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.network.server.GroupSummary;
+import io.balsa.raft.internal.network.wire.ClientPurpose;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.network.server.GroupSummary;
-import io.balsa.raft.network.wire.ClientPurpose;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;

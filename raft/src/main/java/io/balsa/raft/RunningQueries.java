@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.client.engine.RunningQuery;
+import io.balsa.raft.internal.client.engine.RunningQuery;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

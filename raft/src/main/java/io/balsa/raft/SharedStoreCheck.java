@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.port.SystemClock;
-import io.balsa.raft.spill.SpillingOutput;
+import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.internal.state.spill.SpillingOutput;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

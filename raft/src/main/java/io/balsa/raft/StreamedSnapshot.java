@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.state.spill.HeldBytes;
+import io.balsa.raft.internal.state.spill.SpillingOutput;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.spill.HeldBytes;
-import io.balsa.raft.spill.SpillingOutput;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
 import io.balsa.raft.SharedStoreCheck.SharedStoreException;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.spill.HeldBytes;
-import io.balsa.raft.spill.SpillingOutput;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.state.spill.HeldBytes;
+import io.balsa.raft.internal.state.spill.SpillingOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 

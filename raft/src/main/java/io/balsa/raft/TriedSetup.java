@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.catalog.CatalogEntry;
-import io.balsa.raft.catalog.Restore;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.hosts.catalog.CatalogEntry;
+import io.balsa.raft.internal.hosts.catalog.Restore;
 import java.util.Optional;
 
 /**

@@ -27,9 +27,7 @@
  *   <dt>Clients in other processes
  *   <dd>{@code RaftGroupClient}, {@code RaftGroupsClient}, {@code GroupServers}
  *   <dt>Groups in tests
- *   <dd>{@code LocalGroup}, {@code LocalNodes}, {@code CutTransport}
+ *   <dd>{@code LocalGroup}
  * </dl>
- *
- * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft;

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.onlyHaveDependenciesWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -17,10 +18,14 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The packages of this module, and which of them may use which. See ARCHITECTURE.md. */
 @AnalyzeClasses(
@@ -36,31 +41,54 @@ class ArchitectureTest {
     }
 
     private static final String ROOT = "io.balsa.raft";
-    private static final String CORE = ROOT + ".core";
-    private static final String PORT = ROOT + ".port";
-    private static final String THREADS = ROOT + ".threads";
-    private static final String HOSTED = ROOT + ".hosted";
-    private static final String HEALTH = ROOT + ".health";
-    private static final String MEMBERS = ROOT + ".members";
-    private static final String SESSIONS = ROOT + ".sessions";
-    private static final String NODE = ROOT + ".node";
-    private static final String TRANSFER = NODE + ".transfer";
-    private static final String SPILL = ROOT + ".spill";
-    private static final String PLACEMENT = ROOT + ".placement";
-    private static final String CLIENT = ROOT + ".client";
+    private static final String INTERNAL = ROOT + ".internal";
+
+    // These patterns match a package of the API and its internal twin.
+    private static final String CORE = ROOT + "..core";
+    private static final String PORT = ROOT + "..port";
+    private static final String NODE = ROOT + "..node";
+    private static final String STORAGE = ROOT + "..storage";
+    private static final String TLS = ROOT + "..tls";
+
+    private static final String CLIENT_API = ROOT + ".client";
     private static final String ADAPTER = ROOT + ".adapter";
-    private static final String PEERS = ROOT + ".internal.peers";
-    private static final String STORAGE = ROOT + ".storage";
-    private static final String FILES = ROOT + ".files";
-    private static final String NETWORK = ROOT + ".network";
-    private static final String MEMORY = ROOT + ".memory";
-    private static final String ASSEMBLY = ROOT + ".assembly";
-    private static final String HEAP = ROOT + ".heap";
-    private static final String LIBRARIES = ROOT + ".libraries";
-    private static final String LOGGING = ROOT + ".logging";
-    private static final String POOLS = ROOT + ".pools";
-    private static final String TLS = ROOT + ".tls";
-    private static final String PROTO = ROOT + ".proto";
+    private static final String CLIENT = INTERNAL + ".client";
+    private static final String HEAP = INTERNAL + ".base.heap";
+    private static final String LIBRARIES = INTERNAL + ".base.libraries";
+    private static final String LOGGING = INTERNAL + ".base.logging";
+    private static final String FILES = INTERNAL + ".platform.files";
+    private static final String POOLS = INTERNAL + ".platform.pools";
+    private static final String THREADS = INTERNAL + ".platform.threads";
+    private static final String HEALTH = INTERNAL + ".health";
+    private static final String PEERS = INTERNAL + ".peers";
+    private static final String HOSTED = INTERNAL + ".state.hosted";
+    private static final String SESSIONS = INTERNAL + ".state.sessions";
+    private static final String SPILL = INTERNAL + ".state.spill";
+    private static final String MEMBERS = INTERNAL + ".members";
+    private static final String TRANSFER = INTERNAL + ".node.transfer";
+    private static final String NETWORK = INTERNAL + ".network";
+    private static final String PROTO = NETWORK + ".proto";
+    private static final String MEMORY = INTERNAL + ".memory";
+    private static final String ASSEMBLY = INTERNAL + ".assembly";
+    private static final String METRICS = INTERNAL + ".group.metrics";
+    private static final String READS = INTERNAL + ".group.reads";
+    private static final String WORKERS = INTERNAL + ".group.workers";
+    private static final String CATALOG = INTERNAL + ".hosts.catalog";
+    private static final String PLACEMENT = INTERNAL + ".hosts.placement";
+
+    /** The folders below {@code internal}, in the order of ARCHITECTURE.md. Each uses only those on earlier floors. */
+    private static final List<Set<String>> FLOORS = List.of(
+            Set.of("core", "base"),
+            Set.of("port"),
+            Set.of("health", "platform", "peers"),
+            Set.of("state", "members"),
+            Set.of("node", "client", "storage"),
+            Set.of("network"),
+            Set.of("memory"),
+            Set.of("assembly"),
+            Set.of("group"),
+            Set.of("hosts"),
+            Set.of("local"));
 
     /** Classes whose results differ between runs, in packages that the core may use. */
     private static final Set<String> IMPURE = Set.of(
@@ -130,7 +158,15 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NODE_IS_LAYERED =
-            layered(NODE, ".handoff", ".gate", ".durability", ".membership", ".transfer", "");
+            layered(INTERNAL + ".node", ".handoff", ".gate", ".durability", ".membership", ".transfer", "");
+
+    @ArchTest
+    static final ArchRule THE_PARTS_OF_A_NODE_KNOW_NO_DRIVER = noClasses()
+            .that()
+            .resideInAPackage(INTERNAL + ".node.*")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(ROOT + ".node");
 
     @ArchTest
     static final ArchRule TRANSFER_KNOWS_NO_NODE = ours(TRANSFER, CORE, PORT, THREADS, HOSTED, TRANSFER);
@@ -150,7 +186,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule PLACEMENT_KNOWS_NO_CLIENT =
-            ours(PLACEMENT, CORE, PORT, HEALTH, HOSTED, NODE, ROOT + ".catalog", STORAGE, NETWORK, ASSEMBLY, PLACEMENT);
+            ours(PLACEMENT, CORE, PORT, HEALTH, HOSTED, NODE, CATALOG, STORAGE, NETWORK, ASSEMBLY, PLACEMENT);
 
     @ArchTest
     static final ArchRule MEMBERS_KNOW_NO_NODE = ours(MEMBERS, CORE, PORT, MEMBERS);
@@ -162,20 +198,20 @@ class ArchitectureTest {
     static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, HEALTH, THREADS, HOSTED);
 
     @ArchTest
-    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEALTH, HEAP, SESSIONS, CLIENT);
+    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = CompositeArchRule.of(Stream.of(CLIENT_API, CLIENT)
+            .map(from -> ours(from, CORE, PORT, HEALTH, HEAP, SESSIONS, CLIENT_API, CLIENT))
+            .toList());
 
     /** So that the simulator can run it. */
     @ArchTest
-    static final ArchRule CATALOG_KNOWS_NO_ADAPTER =
-            ours(ROOT + ".catalog", CORE, PORT, NODE, CLIENT, ROOT + ".catalog");
+    static final ArchRule CATALOG_KNOWS_NO_ADAPTER = ours(CATALOG, CORE, PORT, NODE, CLIENT_API, CLIENT, CATALOG);
 
     /** So that the simulator can run it. */
     @ArchTest
-    static final ArchRule READS_KNOW_NO_NODE = ours(ROOT + ".reads", PORT, HOSTED, CLIENT, HEAP, ROOT + ".reads");
+    static final ArchRule READS_KNOW_NO_NODE = ours(READS, PORT, HOSTED, CLIENT_API, CLIENT, HEAP, READS);
 
     @ArchTest
-    static final ArchRule WORKERS_KNOW_NO_NODE =
-            ours(ROOT + ".workers", CORE, THREADS, CLIENT, HEAP, ROOT + ".workers");
+    static final ArchRule WORKERS_KNOW_NO_NODE = ours(WORKERS, CORE, THREADS, CLIENT_API, CLIENT, HEAP, WORKERS);
 
     @ArchTest
     static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(SESSIONS, CORE, SESSIONS);
@@ -187,10 +223,17 @@ class ArchitectureTest {
     static final ArchRule STORAGE_KNOWS_NO_NETWORK =
             ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, PEERS, FILES, STORAGE);
 
-    /** The package itself has the released keys, and so the encryption. */
     @ArchTest
-    static final ArchRule STORAGE_IS_LAYERED =
-            layered(STORAGE, ".files", "", ".metadata", ".log", ".snapshot", ".store", ".directory", ".backup");
+    static final ArchRule STORAGE_IS_LAYERED = layered(
+            INTERNAL + ".storage",
+            ".files",
+            ".encryption",
+            ".metadata",
+            ".log",
+            ".snapshot",
+            ".store",
+            ".directory",
+            ".backup");
 
     @ArchTest
     static final ArchRule FILES_KNOW_ONLY_PORT = ours(FILES, PORT, FILES);
@@ -202,7 +245,7 @@ class ArchitectureTest {
     /** Servers forward requests as clients, and the port for peers also serves the clients of groups. */
     @ArchTest
     static final ArchRule NETWORK_IS_LAYERED =
-            layered(NETWORK, "", ".wire", ".connection", ".client", ".server", ".peer");
+            layered(NETWORK, "", ".tls", ".wire", ".connection", ".client", ".server", ".peer");
 
     @ArchTest
     static final ArchRule ONLY_CONNECTIONS_KNOW_NETTYS_SOCKETS_AND_TLS = noClasses()
@@ -242,12 +285,12 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ONLY_METRICS_KNOW_MICROMETER = noClasses()
-            .that(not(resideInAPackage(ROOT + ".metrics")))
+            .that(not(resideInAPackage(METRICS)))
             .and()
             .doNotHaveSimpleName("GroupMetrics")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.micrometer..", ROOT + ".metrics")
+            .resideInAnyPackage("io.micrometer..", METRICS)
             .because("Micrometer is optional");
 
     @ArchTest
@@ -276,15 +319,23 @@ class ArchitectureTest {
             .because("a library logs, or throws an exception");
 
     @ArchTest
+    static final ArchRule FOLDERS_USE_ONLY_LOWER_FLOORS = classes()
+            .that()
+            .resideInAPackage(ROOT + ".*..")
+            .should(onlyHaveDependenciesWhere(describe("the target is in the same folder, or on a lower floor", use -> {
+                JavaClass target = use.getTargetClass().getBaseComponentType();
+                return !target.getPackageName().startsWith(ROOT + ".")
+                        || folderOf(target).equals(folderOf(use.getOriginClass()))
+                        || floorOf(target) < floorOf(use.getOriginClass());
+            })));
+
+    @ArchTest
     static final ArchRule NO_CIRCLES = slices().assignedFrom(new SliceAssignment() {
                 @Override
                 public SliceIdentifier getIdentifierOf(JavaClass type) {
-                    // The engine is the inside of RaftClient.
-                    String name = type.getPackageName().replace(CLIENT + ".engine", CLIENT);
-                    if (!name.startsWith(ROOT + ".")) {
-                        return SliceIdentifier.ignore();
-                    }
-                    return SliceIdentifier.of(name.substring(ROOT.length() + 1));
+                    return type.getPackageName().startsWith(ROOT + ".")
+                            ? SliceIdentifier.of(subjectOf(type))
+                            : SliceIdentifier.ignore();
                 }
 
                 @Override
@@ -294,6 +345,29 @@ class ArchitectureTest {
             })
             .should()
             .beFreeOfCycles();
+
+    /** The name of a package below {@code internal}. A package of the API counts as its internal twin. */
+    private static String subjectOf(JavaClass type) {
+        String name = type.getPackageName().substring(ROOT.length() + 1);
+        return switch (name) {
+            case "tls" -> "network.tls";
+            case "storage" -> "storage.encryption";
+            case "adapter" -> "peers";
+            case "internal.client.engine" -> "client";
+            default -> name.replace("internal.", "");
+        };
+    }
+
+    private static String folderOf(JavaClass type) {
+        return subjectOf(type).split("\\.", 2)[0];
+    }
+
+    private static int floorOf(JavaClass type) {
+        return IntStream.range(0, FLOORS.size())
+                .filter(floor -> FLOORS.get(floor).contains(folderOf(type)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("add the folder of " + type.getName() + " to FLOORS"));
+    }
 
     /**
      * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages,
@@ -310,7 +384,6 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(from + "..")
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.balsa..").and(not(resideInAnyPackage(patterns))))
-                .allowEmptyShould(true);
+                .dependOnClassesThat(resideInAPackage("io.balsa..").and(not(resideInAnyPackage(patterns))));
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.network.connection.NetworkThreads;
+import io.balsa.raft.internal.network.connection.NetworkThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;

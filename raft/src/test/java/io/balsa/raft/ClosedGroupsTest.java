@@ -4,9 +4,9 @@ import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Files;

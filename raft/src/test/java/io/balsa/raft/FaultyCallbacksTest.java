@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.FaultyAppender;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.network.CapturedWarnings;
+import io.balsa.raft.internal.base.logging.FaultyAppender;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.network.CapturedWarnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.BusyException;
-import io.balsa.raft.core.Message;
-import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.memory.MovableClock;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.ForwardingTransport;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.health.ApplyCost;
+import io.balsa.raft.internal.memory.MovableClock;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.ForwardingTransport;
 import io.balsa.raft.port.Transport;
 import java.io.DataInput;
 import java.io.DataOutput;

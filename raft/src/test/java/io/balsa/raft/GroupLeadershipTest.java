@@ -4,11 +4,11 @@ import static io.balsa.raft.Words.command;
 import static io.balsa.raft.Words.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -4,12 +4,14 @@ import static io.balsa.raft.Words.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.logging.CapturedLog;
+import io.balsa.raft.internal.base.logging.CapturedLog;
+import io.balsa.raft.internal.node.Recovery;
 import io.balsa.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,14 +34,16 @@ class GroupNamesInMessagesTest extends GroupFixture {
 
     @Test
     void eachLineOfAReplicaBeginsWithItsGroupAndThoseOfASingleGroupDoNot() {
-        try (CapturedLog log = new CapturedLog(RaftNode.class.getPackageName())) {
+        try (CapturedLog log = new CapturedLog(RaftNode.class.getPackageName());
+                CapturedLog ofParts = new CapturedLog(Recovery.class.getPackageName())) {
             RaftGroups host =
                     open(new Members("n1"), "n1", builder -> builder.eachGroup(group -> group.state(Words::new)));
             host.create("teas", List.of("n1")).join();
             RaftGroup<Words> coffees = host.start("coffees", Words::new);
             halt(host.group("teas", Words.class).orElseThrow());
             halt(coffees);
-            assertThat(log.lines()).allMatch(line -> line.matches("(?s)group '(teas|coffees)': .*"));
+            assertThat(Stream.concat(log.lines().stream(), ofParts.lines().stream()))
+                    .allMatch(line -> line.matches("(?s)group '(teas|coffees)': .*"));
             for (String group : List.of("teas", "coffees")) {
                 assertThat(log.lines())
                         .filteredOn(line -> line.startsWith("group '" + group + "': node n1 halts: "))

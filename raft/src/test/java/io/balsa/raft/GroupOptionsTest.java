@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.log.LogReport;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.directory.StoppedNode;
-import io.balsa.raft.storage.log.LogReport;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.FakeTimer;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.engine.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

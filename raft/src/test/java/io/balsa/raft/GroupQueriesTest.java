@@ -3,12 +3,12 @@ package io.balsa.raft;
 import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.connection.NetworkThreads;
+import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.connection.NetworkThreads;
-import io.balsa.raft.network.connection.Tls;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.io.IOException;
 import java.nio.file.Path;

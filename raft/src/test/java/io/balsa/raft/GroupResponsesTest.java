@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.group.verify.VerifiedMachine;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.verify.VerifiedMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

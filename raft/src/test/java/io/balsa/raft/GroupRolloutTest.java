@@ -4,10 +4,10 @@ import static io.balsa.testrules.StatefulSetModel.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.logging.CapturedLog;
+import io.balsa.raft.internal.assembly.NodeParts;
+import io.balsa.raft.internal.base.logging.CapturedLog;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.testrules.StatefulSetModel;

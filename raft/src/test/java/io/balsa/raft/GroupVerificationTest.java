@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.group.verify.LocalReplica;
+import io.balsa.raft.internal.storage.metadata.DivergenceFile;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
-import io.balsa.raft.storage.metadata.DivergenceFile;
-import io.balsa.raft.verify.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.CapturedWarnings;
+import io.balsa.raft.internal.local.CutTransport;
+import io.balsa.raft.internal.network.CapturedWarnings;
+import io.balsa.raft.internal.port.ForwardingTransport;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.ForwardingTransport;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;

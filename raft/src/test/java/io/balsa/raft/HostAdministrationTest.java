@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

@@ -2,8 +2,8 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.storage.ChildJvm;
-import io.balsa.raft.storage.directory.GroupLayout;
+import io.balsa.raft.internal.storage.ChildJvm;
+import io.balsa.raft.internal.storage.directory.GroupLayout;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.File;

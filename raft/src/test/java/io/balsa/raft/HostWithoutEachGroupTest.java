@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

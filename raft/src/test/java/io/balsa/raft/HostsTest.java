@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.directory.GroupFiles;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.internal.hosts.catalog.Roster;
+import io.balsa.raft.internal.storage.directory.GroupFiles;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;

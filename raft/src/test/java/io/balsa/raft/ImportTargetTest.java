@@ -3,9 +3,9 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.storage.files.DurableFiles;
-import io.balsa.raft.storage.snapshot.SnapshotFiles;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.internal.storage.files.DurableFiles;
+import io.balsa.raft.internal.storage.snapshot.SnapshotFiles;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.storage.ChildJvm;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.storage.ChildJvm;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.hosts.placement.LeaderBalance;
+import io.balsa.raft.internal.hosts.placement.LeaderPriorities;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.placement.LeaderBalance;
-import io.balsa.raft.placement.LeaderPriorities;
 import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.Activities;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.health.Activities;
 import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;

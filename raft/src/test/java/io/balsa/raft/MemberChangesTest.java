@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.engine.MemberChanges;
+import io.balsa.raft.internal.port.ClientResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

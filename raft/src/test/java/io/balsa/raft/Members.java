@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.node.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.tls.CertificateAuthority;
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
 import java.nio.file.Files;
 import java.time.Duration;

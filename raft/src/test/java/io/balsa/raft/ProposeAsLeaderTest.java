@@ -9,6 +9,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.local.CutTransport;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.tls.TestCertificates;
+import io.balsa.raft.internal.network.tls.TestCertificates;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

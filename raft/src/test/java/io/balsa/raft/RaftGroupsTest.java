@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.storage.directory.DataDirectory;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.directory.DataDirectory;
-import io.balsa.raft.storage.store.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.io.File;
 import java.io.IOException;

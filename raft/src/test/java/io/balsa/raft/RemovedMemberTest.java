@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

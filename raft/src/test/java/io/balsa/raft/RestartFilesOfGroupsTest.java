@@ -3,11 +3,11 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.DataDirectoryException;
-import io.balsa.raft.health.LostFiles;
+import io.balsa.raft.internal.health.LostFiles;
+import io.balsa.raft.internal.storage.files.DurableFiles;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.files.DurableFiles;
-import io.balsa.raft.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.reads.ConcurrentReads;
+import io.balsa.raft.internal.group.reads.ConcurrentReads;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

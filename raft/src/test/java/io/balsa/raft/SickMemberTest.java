@@ -4,7 +4,7 @@ import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.network.CapturedWarnings;
+import io.balsa.raft.internal.network.CapturedWarnings;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NotReadyException;

@@ -2,14 +2,14 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.network.client.FaultyProxy;
+import io.balsa.raft.internal.network.tls.TestCertificates;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.FaultyProxy;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.tls.TestCertificates;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

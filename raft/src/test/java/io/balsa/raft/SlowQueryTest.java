@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.group.reads.ConcurrentReads;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.reads.ConcurrentReads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.health.FindingLog;
+import io.balsa.raft.internal.health.FindingLog;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;

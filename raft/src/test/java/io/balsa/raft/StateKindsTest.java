@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import static io.balsa.raft.storage.directory.StateKind.DISK_STATE;
-import static io.balsa.raft.storage.directory.StateKind.REPLICATED_STATE;
-import static io.balsa.raft.storage.directory.StateKind.STATE_MACHINE;
+import static io.balsa.raft.internal.storage.directory.StateKind.DISK_STATE;
+import static io.balsa.raft.internal.storage.directory.StateKind.REPLICATED_STATE;
+import static io.balsa.raft.internal.storage.directory.StateKind.STATE_MACHINE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,13 +10,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.network.CapturedWarnings;
+import io.balsa.raft.internal.network.CapturedWarnings;
+import io.balsa.raft.internal.storage.directory.StateKind;
+import io.balsa.raft.internal.storage.directory.StoppedGroup;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.directory.StateKind;
-import io.balsa.raft.storage.directory.StoppedGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

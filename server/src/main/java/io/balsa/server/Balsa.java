@@ -1,8 +1,8 @@
 package io.balsa.server;
 
-import io.balsa.raft.assembly.UnprotectedNodeException;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.node.BalsaVersion;
+import io.balsa.raft.internal.assembly.UnprotectedNodeException;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.node.BalsaVersion;
 import io.balsa.server.demo.Terminal;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.FileDescriptor;

@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

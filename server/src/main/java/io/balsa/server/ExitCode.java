@@ -1,12 +1,12 @@
 package io.balsa.server;
 
 import io.balsa.lock.LockNotAcquiredException;
-import io.balsa.raft.assembly.UnprotectedNodeException;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
-import io.balsa.raft.network.client.SeveralClustersException;
-import io.balsa.raft.port.NewerDataException;
+import io.balsa.raft.internal.assembly.UnprotectedNodeException;
+import io.balsa.raft.internal.network.client.SeveralClustersException;
+import io.balsa.raft.internal.port.NewerDataException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.statemachine.session.CompactedException;
 import io.balsa.statemachine.session.InvalidRequestException;

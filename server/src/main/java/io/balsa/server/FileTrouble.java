@@ -1,7 +1,7 @@
 package io.balsa.server;
 
-import io.balsa.raft.files.PlatformFiles;
-import io.balsa.raft.storage.files.FileOwners;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
+import io.balsa.raft.internal.storage.files.FileOwners;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;

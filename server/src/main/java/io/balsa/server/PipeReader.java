@@ -4,8 +4,8 @@ import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.NativeLong;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.port.DaemonThreads;
 
 /**
  * Notices that the reader of standard output has exited. Java only learns that from a failed write, so {@code kv watch KEY | head -n 1} would hang

@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.node.BalsaVersion;
+import io.balsa.raft.internal.node.BalsaVersion;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.snapshot.SnapshotFiles;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.storage.snapshot.SnapshotFiles;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.HttpApiClient;

@@ -8,7 +8,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;

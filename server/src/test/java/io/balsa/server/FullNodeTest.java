@@ -3,8 +3,8 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;

@@ -12,7 +12,7 @@ import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionListener;
 import io.balsa.lock.Partitions;
 import io.balsa.raft.RaftGroups;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarCluster;

@@ -41,7 +41,9 @@ class InstalledLauncherIT {
                         .lines()
                         .map(line -> line.replaceFirst("^ *\\d+: (\\S+).*", "$1")))
                 .as("the archive also serves commands with TLS and several addresses")
-                .contains("sun.security.ssl.Finished$T13FinishedProducer", "io.balsa.raft.network.client.Greeting");
+                .contains(
+                        "sun.security.ssl.Finished$T13FinishedProducer",
+                        "io.balsa.raft.internal.network.client.Greeting");
         assertThat(help("serve", SMALL_MACHINE + " -Xshare:on -Xlog:gc")).contains("Using G1");
         for (String choice : List.of("", "-XX:+UseParallelGC")) {
             Path file = Files.writeString(directory.resolve("options"), choice);

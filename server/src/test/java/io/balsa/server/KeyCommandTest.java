@@ -2,7 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;

@@ -3,8 +3,8 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;

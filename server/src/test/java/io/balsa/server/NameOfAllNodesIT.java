@@ -3,7 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;

@@ -25,7 +25,7 @@ class PlainWordsTest {
 
     /** Its texts are part of the replicated state, so they can't change while servers of two versions form a cluster. */
     private static final String REPLICATED_TEXTS =
-            "statemachine/src/main/java/io/balsa/statemachine/state/locks/LockChecks.java";
+            "statemachine/src/main/java/io/balsa/statemachine/internal/state/locks/LockChecks.java";
 
     /** Directories without sources and documents of the project. They may also change while the tests run. */
     private static final Set<String> SKIPPED = Set.of("target", "test", "data");
@@ -39,7 +39,7 @@ class PlainWordsTest {
                         "README.md",
                         "docs/locks.md",
                         "examples/spring-boot/README.md",
-                        "raft/src/main/java/io/balsa/raft/core/RaftCore.java",
+                        "raft/src/main/java/io/balsa/raft/internal/core/RaftCore.java",
                         "raft/src/main/proto/balsa/client.proto",
                         "server/src/main/java/io/balsa/server/Balsa.java");
         assertThat(files.stream().flatMap(file -> vagueLines(file, Repository.lines(file))))

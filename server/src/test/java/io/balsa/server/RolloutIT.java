@@ -3,9 +3,9 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;

@@ -2,7 +2,7 @@ package io.balsa.server;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;

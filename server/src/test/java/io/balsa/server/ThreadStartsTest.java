@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Lists each class that starts a thread or creates a pool of the JDK. All others use {@code io.balsa.raft.pools}. */
+/**
+ * Lists each class that starts a thread or creates a pool of the JDK. All others use {@code
+ * io.balsa.raft.internal.platform.pools}.
+ */
 @Tag("slow")
 class ThreadStartsTest {
     /** They start their thread with their node or client, whose start then fails. */

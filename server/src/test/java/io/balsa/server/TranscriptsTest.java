@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Transcript;
 import io.balsa.testrules.TestTimeouts;

@@ -1,24 +1,27 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.sessions.DuplicateTable;
-import io.balsa.statemachine.access.AccessRules;
-import io.balsa.statemachine.access.Demands;
-import io.balsa.statemachine.access.UserRights;
-import io.balsa.statemachine.operation.OperationTraits;
-import io.balsa.statemachine.proto.AcquireLock;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.Error;
-import io.balsa.statemachine.proto.OpenSession;
-import io.balsa.statemachine.proto.ReleaseLock;
-import io.balsa.statemachine.proto.Result;
-import io.balsa.statemachine.proto.UseFormat;
-import io.balsa.statemachine.state.sessions.EncodedResults;
-import io.balsa.statemachine.state.sessions.Holding;
-import io.balsa.statemachine.state.sessions.LiveSession;
-import io.balsa.statemachine.state.sessions.Results;
-import io.balsa.statemachine.state.tables.Refused;
-import io.balsa.statemachine.state.tables.StateMachineLimits;
+import io.balsa.raft.internal.state.sessions.DuplicateTable;
+import io.balsa.statemachine.internal.access.AccessRules;
+import io.balsa.statemachine.internal.access.Demands;
+import io.balsa.statemachine.internal.access.UserRights;
+import io.balsa.statemachine.internal.operation.OperationTraits;
+import io.balsa.statemachine.internal.proto.AcquireLock;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.Error;
+import io.balsa.statemachine.internal.proto.OpenSession;
+import io.balsa.statemachine.internal.proto.ReleaseLock;
+import io.balsa.statemachine.internal.proto.Result;
+import io.balsa.statemachine.internal.proto.UseFormat;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.NewerFormatException;
+import io.balsa.statemachine.internal.state.StateLimit;
+import io.balsa.statemachine.internal.state.sessions.EncodedResults;
+import io.balsa.statemachine.internal.state.sessions.Holding;
+import io.balsa.statemachine.internal.state.sessions.LiveSession;
+import io.balsa.statemachine.internal.state.sessions.Results;
+import io.balsa.statemachine.internal.state.tables.Refused;
+import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
 import java.util.Optional;
 
 /** Executes each command of each session exactly once, and in the order that the session gives them. */

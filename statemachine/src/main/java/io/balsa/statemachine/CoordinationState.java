@@ -1,21 +1,23 @@
 package io.balsa.statemachine;
 
-import io.balsa.statemachine.state.counters.BarrierTable;
-import io.balsa.statemachine.state.counters.CounterTable;
-import io.balsa.statemachine.state.keys.KeyValueStore;
-import io.balsa.statemachine.state.locks.LockTable;
-import io.balsa.statemachine.state.services.EventHistory;
-import io.balsa.statemachine.state.services.ServiceRegistry;
-import io.balsa.statemachine.state.sessions.SessionTable;
-import io.balsa.statemachine.state.tables.ParkedReads;
-import io.balsa.statemachine.state.tables.StateMachineLimits;
-import io.balsa.statemachine.state.time.Deadlines;
-import io.balsa.statemachine.state.time.ReplicatedClock;
-import io.balsa.statemachine.state.transactions.TransactionExecutor;
-import io.balsa.statemachine.state.twophase.PartEffects;
-import io.balsa.statemachine.state.twophase.PartExecutor;
-import io.balsa.statemachine.state.twophase.PreparedParts;
-import io.balsa.statemachine.state.users.AccessTable;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.HeapUse;
+import io.balsa.statemachine.internal.state.counters.BarrierTable;
+import io.balsa.statemachine.internal.state.counters.CounterTable;
+import io.balsa.statemachine.internal.state.keys.KeyValueStore;
+import io.balsa.statemachine.internal.state.locks.LockTable;
+import io.balsa.statemachine.internal.state.services.EventHistory;
+import io.balsa.statemachine.internal.state.services.ServiceRegistry;
+import io.balsa.statemachine.internal.state.sessions.SessionTable;
+import io.balsa.statemachine.internal.state.tables.ParkedReads;
+import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
+import io.balsa.statemachine.internal.state.time.Deadlines;
+import io.balsa.statemachine.internal.state.time.ReplicatedClock;
+import io.balsa.statemachine.internal.state.transactions.TransactionExecutor;
+import io.balsa.statemachine.internal.state.twophase.PartEffects;
+import io.balsa.statemachine.internal.state.twophase.PartExecutor;
+import io.balsa.statemachine.internal.state.twophase.PreparedParts;
+import io.balsa.statemachine.internal.state.users.AccessTable;
 
 /** The whole replicated state. */
 final class CoordinationState {

@@ -1,14 +1,16 @@
 package io.balsa.statemachine;
 
 import io.balsa.raft.port.StateMachine;
-import io.balsa.statemachine.state.sessions.Holding;
-import io.balsa.statemachine.state.sessions.LiveSession;
-import io.balsa.statemachine.state.sessions.Waiter;
-import io.balsa.statemachine.state.tables.StateMachineLimits;
-import io.balsa.statemachine.state.time.Deadlines;
-import io.balsa.statemachine.state.time.Expiring;
-import io.balsa.statemachine.state.time.ReplicatedClock;
-import io.balsa.statemachine.state.users.LiveToken;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.StateLimit;
+import io.balsa.statemachine.internal.state.sessions.Holding;
+import io.balsa.statemachine.internal.state.sessions.LiveSession;
+import io.balsa.statemachine.internal.state.sessions.Waiter;
+import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
+import io.balsa.statemachine.internal.state.time.Deadlines;
+import io.balsa.statemachine.internal.state.time.Expiring;
+import io.balsa.statemachine.internal.state.time.ReplicatedClock;
+import io.balsa.statemachine.internal.state.users.LiveToken;
 
 /**
  * Ends sessions, locks, waits, tokens and values at their deadlines, and with a session everything that it owns.

@@ -3,11 +3,12 @@ package io.balsa.statemachine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import io.balsa.statemachine.proto.AcquireLock;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.Put;
-import io.balsa.statemachine.proto.ReleaseLock;
-import io.balsa.statemachine.state.sessions.KeyValue;
+import io.balsa.statemachine.internal.proto.AcquireLock;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.Put;
+import io.balsa.statemachine.internal.proto.ReleaseLock;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.sessions.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -1,9 +1,9 @@
 package io.balsa.statemachine;
 
-import io.balsa.statemachine.state.sessions.Holding;
-import io.balsa.statemachine.state.sessions.LiveSession;
-import io.balsa.statemachine.state.sessions.ServiceKey;
-import io.balsa.statemachine.state.sessions.Waiter;
+import io.balsa.statemachine.internal.state.sessions.Holding;
+import io.balsa.statemachine.internal.state.sessions.LiveSession;
+import io.balsa.statemachine.internal.state.sessions.ServiceKey;
+import io.balsa.statemachine.internal.state.sessions.Waiter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.balsa.statemachine;
 
-import io.balsa.statemachine.proto.Answer;
-import io.balsa.statemachine.proto.Progress;
-import io.balsa.statemachine.proto.Query;
-import io.balsa.statemachine.state.tables.ParkedReads;
+import io.balsa.statemachine.internal.proto.Answer;
+import io.balsa.statemachine.internal.proto.Progress;
+import io.balsa.statemachine.internal.proto.Query;
+import io.balsa.statemachine.internal.state.tables.ParkedReads;
 
 /**
  * Advances the cursors of quiet watches, so that they can resume on any server. Progress travels in order with the events of its watch, so it

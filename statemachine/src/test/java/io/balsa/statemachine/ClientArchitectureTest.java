@@ -35,14 +35,14 @@ class ClientArchitectureTest {
     @ArchTest
     static void aClientNeedsNoStorageAndNoNode(JavaClasses classes) {
         Predicate<JavaClass> isOfServer = resideInAnyPackage(
-                "io.balsa.raft.storage..",
-                "io.balsa.raft.node..",
-                "io.balsa.raft.assembly..",
-                "io.balsa.statemachine.node..",
+                "io.balsa.raft..storage..",
+                "io.balsa.raft..node..",
+                "io.balsa.raft.internal.assembly..",
+                "io.balsa.statemachine..node",
                 "net.openhft..",
                 "org.agrona..");
         Map<JavaClass, String> paths = new HashMap<>();
-        classes.that(resideInAnyPackage("io.balsa.statemachine.session", "io.balsa.statemachine.client.."))
+        classes.that(resideInAnyPackage("io.balsa.statemachine.session", "io.balsa.statemachine.internal.client.."))
                 .forEach(type -> paths.put(type, type.getName()));
         assertThat(paths).isNotEmpty();
         Queue<JavaClass> pending = new ArrayDeque<>(paths.keySet());
@@ -62,10 +62,10 @@ class ClientArchitectureTest {
     @ArchTest
     static final ArchRule FEATURES_KNOW_ONLY_THE_ENGINE = noClasses()
             .that()
-            .resideInAPackage("io.balsa.statemachine.client.*..")
+            .resideInAPackage("io.balsa.statemachine.internal.client.*..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.balsa.statemachine.client");
+            .resideInAPackage("io.balsa.statemachine.internal.client");
 
     @ArchTest
     static final ArchRule THE_ENGINE_KNOWS_NO_FEATURE = noClasses()
@@ -79,7 +79,8 @@ class ClientArchitectureTest {
     @ArchTest
     static void nothingIsSynchronized(JavaClasses unused) throws IOException {
         for (String sources : List.of(
-                "src/main/java/io/balsa/statemachine/client", "../raft/src/main/java/io/balsa/raft/client/engine")) {
+                "src/main/java/io/balsa/statemachine/internal/client",
+                "../raft/src/main/java/io/balsa/raft/internal/client/engine")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 assertThat(files.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(file -> assertThat(file)
                         .content(StandardCharsets.UTF_8)

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftGroups;
-import io.balsa.raft.assembly.LocalPorts;
-import io.balsa.statemachine.proto.Lifetime;
-import io.balsa.statemachine.proto.ListKeys;
-import io.balsa.statemachine.proto.PartList;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.statemachine.internal.proto.Lifetime;
+import io.balsa.statemachine.internal.proto.ListKeys;
+import io.balsa.statemachine.internal.proto.PartList;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.testrules.TestTimeouts;

@@ -2,7 +2,7 @@ package io.balsa.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.internal.proto.Result;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -4,11 +4,12 @@ import static io.balsa.statemachine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.statemachine.proto.AddToCounter;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.Error;
-import io.balsa.statemachine.proto.Put;
-import io.balsa.statemachine.proto.UpdateCounter;
+import io.balsa.statemachine.internal.proto.AddToCounter;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.Error;
+import io.balsa.statemachine.internal.proto.Put;
+import io.balsa.statemachine.internal.proto.UpdateCounter;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import org.junit.jupiter.api.Test;
 
 /** Commands that belong to no session. */

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.StateMachine.Snapshot;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.SettleTransaction;
-import io.balsa.statemachine.proto.TransactionId;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.SettleTransaction;
+import io.balsa.statemachine.internal.proto.TransactionId;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.StateMachine;
-import io.balsa.statemachine.proto.ServiceInstance;
-import io.balsa.statemachine.proto.SnapshotRecord;
+import io.balsa.statemachine.internal.proto.ServiceInstance;
+import io.balsa.statemachine.internal.proto.SnapshotRecord;
+import io.balsa.statemachine.internal.snapshot.SnapshotCodec;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.NewerFormatException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,5 @@
 package io.balsa.statemachine;
 
-import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -13,8 +10,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.balsa.raft.storage.backup.GenerationStart;
-import io.balsa.statemachine.access.Secrets;
+import io.balsa.raft.internal.storage.backup.GenerationStart;
+import io.balsa.statemachine.internal.access.Secrets;
 import java.io.PrintStream;
 import java.time.Clock;
 import java.util.Random;
@@ -27,11 +24,13 @@ import java.util.random.RandomGenerator;
         importOptions = {ImportOption.DoNotIncludeTests.class, NoGeneratedCode.class})
 class StateMachineArchitectureTest {
     private static final String ROOT = "io.balsa.statemachine";
-    private static final String STATE = ROOT + ".state";
+    private static final String STATE = ROOT + ".internal.state";
+    private static final String SNAPSHOT = ROOT + ".internal.snapshot";
 
     @ArchTest
     static final ArchRule THE_SUBJECTS_ARE_LAYERED = layered(
             STATE,
+            "",
             ".collections",
             ".time",
             ".tables",
@@ -44,39 +43,37 @@ class StateMachineArchitectureTest {
             ".transactions",
             ".twophase");
 
-    /** Releases keep these two in the root. */
     @ArchTest
-    static final ArchRule SUBJECTS_KNOW_ONLY_CONSTANTS_OF_THE_ROOT = noClasses()
+    static final ArchRule SUBJECTS_KNOW_NOTHING_OF_THE_WHOLE = noClasses()
             .that()
             .resideInAPackage(STATE + "..")
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage(ROOT).and(not(belongToAnyOf(StateLimit.class, FormatVersions.class))));
+            .dependOnClassesThat()
+            .resideInAnyPackage(ROOT, SNAPSHOT);
 
     @ArchTest
     static final ArchRule ONLY_THE_STATE_MACHINE_KNOWS_THE_SUBJECTS = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT, STATE + "..")
-            .or()
-            .belongToAnyOf(StateLimit.class, FormatVersions.class)
+            .resideOutsideOfPackages(ROOT, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage(STATE + "..");
+            .resideInAPackage(STATE + ".*");
 
     @ArchTest
     static final ArchRule THE_STATE_DEPENDS_ON_CORE_AND_PORT_ONLY = classes()
             .that()
-            .resideInAnyPackage(ROOT, STATE + "..")
+            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             ROOT,
                             STATE + "..",
-                            ROOT + ".proto",
-                            ROOT + ".access",
-                            ROOT + ".operation",
-                            "io.balsa.raft.core",
-                            "io.balsa.raft.port",
-                            "io.balsa.raft.sessions",
+                            SNAPSHOT,
+                            ROOT + ".internal.proto",
+                            ROOT + "..access",
+                            ROOT + ".internal.operation",
+                            "io.balsa.raft..core",
+                            "io.balsa.raft..port",
+                            "io.balsa.raft.internal.state.sessions",
                             "com.google.protobuf..",
                             "java.lang",
                             "java.lang.invoke",
@@ -89,14 +86,14 @@ class StateMachineArchitectureTest {
                             "java.util.stream",
                             "java.util.zip",
                             "java.lang.runtime")
-                    // The released FormerState.beginning forwards to its pure function.
+                    // FormerState.beginning forwards to its pure function.
                     .or(type(GenerationStart.class))
                     .or(type(CompletableFuture.class)));
 
     @ArchTest
     static final ArchRule NO_SECRET_IS_MADE = noClasses()
             .that()
-            .resideInAnyPackage(ROOT, STATE + "..")
+            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Secrets.class);
@@ -104,7 +101,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NO_CLOCK_RANDOM_OR_THREAD = noClasses()
             .that()
-            .resideInAnyPackage(ROOT, STATE + "..")
+            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Thread.class)
@@ -129,7 +126,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NOTHING_IS_PRINTED = noClasses()
             .that()
-            .resideInAnyPackage(ROOT, STATE + "..")
+            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(PrintStream.class);

@@ -2,13 +2,13 @@ package io.balsa.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.proto.BarrierArrived;
-import io.balsa.statemachine.proto.BarrierLeft;
-import io.balsa.statemachine.proto.CounterUpdated;
-import io.balsa.statemachine.proto.Error;
-import io.balsa.statemachine.proto.LockGranted;
-import io.balsa.statemachine.proto.LockQueued;
-import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.internal.proto.BarrierArrived;
+import io.balsa.statemachine.internal.proto.BarrierLeft;
+import io.balsa.statemachine.internal.proto.CounterUpdated;
+import io.balsa.statemachine.internal.proto.Error;
+import io.balsa.statemachine.internal.proto.LockGranted;
+import io.balsa.statemachine.internal.proto.LockQueued;
+import io.balsa.statemachine.internal.proto.Result;
 
 /** Reads results in tests. Fails if a result has another type. */
 public final class TestResults {

@@ -1,12 +1,13 @@
 package io.balsa.statemachine;
 
-import io.balsa.statemachine.state.counters.CounterTable;
-import io.balsa.statemachine.state.keys.KeyValueStore;
-import io.balsa.statemachine.state.locks.LockTable;
-import io.balsa.statemachine.state.services.EventHistory;
-import io.balsa.statemachine.state.services.ServiceRegistry;
-import io.balsa.statemachine.state.sessions.SessionTable;
-import io.balsa.statemachine.state.twophase.PartExecutor;
+import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.counters.CounterTable;
+import io.balsa.statemachine.internal.state.keys.KeyValueStore;
+import io.balsa.statemachine.internal.state.locks.LockTable;
+import io.balsa.statemachine.internal.state.services.EventHistory;
+import io.balsa.statemachine.internal.state.services.ServiceRegistry;
+import io.balsa.statemachine.internal.state.sessions.SessionTable;
+import io.balsa.statemachine.internal.state.twophase.PartExecutor;
 
 /** Gives the tables of a state machine to the tests in their packages, which can't see {@link CoordinationState}. */
 public final class TestTables {

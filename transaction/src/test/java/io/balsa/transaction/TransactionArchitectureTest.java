@@ -15,6 +15,5 @@ class TransactionArchitectureTest {
             .resideInAPackage("io.balsa.transaction.groups..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.balsa.transaction.saga..")
-            .allowEmptyShould(true);
+            .resideInAPackage("io.balsa.transaction.saga..");
 }

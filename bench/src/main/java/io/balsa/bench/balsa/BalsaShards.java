@@ -5,7 +5,7 @@ import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -6,7 +6,7 @@ import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.RaftGroup;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

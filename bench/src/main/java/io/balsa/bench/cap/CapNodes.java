@@ -1,10 +1,10 @@
 package io.balsa.bench.cap;
 
 import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.gossip.MemberGossip;
+import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.cap.map.EventualMaps;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.IOException;
 import java.nio.file.Path;

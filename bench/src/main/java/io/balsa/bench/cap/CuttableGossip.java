@@ -1,6 +1,6 @@
 package io.balsa.bench.cap;
 
-import io.balsa.cap.gossip.GossipTransport;
+import io.balsa.cap.internal.gossip.GossipTransport;
 import io.balsa.raft.core.NodeId;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,10 +1,10 @@
 package io.balsa.bench.cap;
 
-import io.balsa.cap.availability.Admission;
 import io.balsa.cap.availability.RateLimit;
 import io.balsa.cap.availability.RateLimitOptions;
 import io.balsa.cap.availability.RateLimitStrategy;
-import io.balsa.cap.availability.RequestLimits;
+import io.balsa.cap.internal.availability.Admission;
+import io.balsa.cap.internal.availability.RequestLimits;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -5,7 +5,7 @@ import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Transactions;

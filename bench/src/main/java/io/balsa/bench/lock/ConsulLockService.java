@@ -5,7 +5,7 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.consul.ConsulLock;
 import io.balsa.lock.consul.ConsulLockOptions;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.balsa.bench.lock;
 import io.balsa.bench.DelayedLinks;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.redis.RedisLock;
 import io.balsa.lock.redis.RedisLockOptions;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.lettuce.core.RedisURI;
 import java.io.IOException;
 import java.nio.file.Files;

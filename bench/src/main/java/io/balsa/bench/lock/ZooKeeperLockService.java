@@ -7,7 +7,7 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;
 import io.balsa.lock.zookeeper.ZooKeeperLockOptions;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

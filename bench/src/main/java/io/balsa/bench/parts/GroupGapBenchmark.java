@@ -7,7 +7,7 @@ import io.balsa.bench.lock.ServerProbe;
 import io.balsa.bench.lock.ServerProcesses;
 import io.balsa.bench.replication.MemberRole;
 import io.balsa.bench.replication.RemoteGroup;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.File;
 import java.util.List;
 import java.util.UUID;

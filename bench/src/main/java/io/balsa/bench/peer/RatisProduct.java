@@ -2,7 +2,7 @@ package io.balsa.bench.peer;
 
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -18,7 +18,7 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.balsa.bench.replication.Setting.Durability;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.balsa.bench.peer;
 
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.balsa.statemachine.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.statemachine.access.AccessObserver;
-import io.balsa.statemachine.access.AccessRules;
+import io.balsa.statemachine.internal.access.AccessRules;
 import java.util.Optional;
 
 /**

@@ -1,5 +1,6 @@
 package io.balsa.cap.availability;
 
+import io.balsa.cap.internal.availability.Admission;
 import io.balsa.raft.client.NotAppliedException;
 import java.time.Duration;
 

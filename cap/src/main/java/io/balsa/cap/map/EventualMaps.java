@@ -1,11 +1,11 @@
 package io.balsa.cap.map;
 
 import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.gossip.GossipNode;
-import io.balsa.cap.gossip.GossipTransport;
-import io.balsa.cap.gossip.MapMembers;
+import io.balsa.cap.internal.gossip.GossipNode;
+import io.balsa.cap.internal.gossip.GossipTransport;
+import io.balsa.cap.internal.gossip.MapMembers;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryBudget;
 import java.util.Collection;
 
 /**

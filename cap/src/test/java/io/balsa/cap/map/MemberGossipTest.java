@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.Copies;
-import io.balsa.cap.gossip.MemberGossip;
-import io.balsa.raft.core.Message;
+import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.network.peer.NettyTransport;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.network.peer.NettyTransport;
 import io.balsa.raft.port.Transport;
 import io.balsa.testrules.TestTimeouts;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.discovery.balance;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.balsa.discovery.balance;
 
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.port.Backoff;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.balsa.discovery.balance;
 
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;

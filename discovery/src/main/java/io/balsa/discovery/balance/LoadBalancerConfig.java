@@ -1,6 +1,6 @@
 package io.balsa.discovery.balance;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.statemachine.internal.services.SettingsReader;
 import java.time.Duration;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.balsa.discovery.balance;
 
 import io.balsa.backends.OptionalLibrary;
-import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;

@@ -1,7 +1,7 @@
 package io.balsa.discovery.balance;
 
 import io.balsa.discovery.ServiceDiscovery;
-import io.balsa.discovery.config.ConfigSections;
+import io.balsa.discovery.internal.config.ConfigSections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

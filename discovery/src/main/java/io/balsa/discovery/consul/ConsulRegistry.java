@@ -12,7 +12,7 @@ import io.balsa.discovery.consul.ConsulRequests.Listing;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Registration;

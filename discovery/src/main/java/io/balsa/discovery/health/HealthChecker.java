@@ -2,8 +2,8 @@ package io.balsa.discovery.health;
 
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.SchedulingPool;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.pools.SchedulingPool;
 import io.balsa.statemachine.internal.services.InstanceRules;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.Session;

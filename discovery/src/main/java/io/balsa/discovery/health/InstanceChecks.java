@@ -2,8 +2,8 @@ package io.balsa.discovery.health;
 
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceEvent;
 import io.balsa.statemachine.session.ServiceInstance;

@@ -1,7 +1,7 @@
 package io.balsa.discovery.health;
 
-import io.balsa.raft.pools.QueuingPool;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.platform.pools.QueuingPool;
+import io.balsa.raft.internal.port.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

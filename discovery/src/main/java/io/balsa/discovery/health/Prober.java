@@ -1,7 +1,7 @@
 package io.balsa.discovery.health;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.balsa.discovery.redis;
 
 import io.balsa.backends.OptionalLibrary;
+import io.balsa.backends.internal.redis.RedisAddresses;
 import io.balsa.backends.redis.ClusterServers;
 import io.balsa.backends.redis.LettuceNetty;
 import io.balsa.backends.redis.OwnClient;
-import io.balsa.backends.redis.RedisAddresses;
 import io.balsa.backends.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;

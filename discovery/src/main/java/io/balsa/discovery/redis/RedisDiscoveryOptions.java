@@ -1,6 +1,6 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -2,7 +2,7 @@ package io.balsa.discovery.redis;
 
 import io.balsa.discovery.backend.InstanceJson;
 import io.balsa.discovery.redis.RegistryRequests.Listing;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.ArrayList;
 import java.util.HashMap;

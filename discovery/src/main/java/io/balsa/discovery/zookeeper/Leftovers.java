@@ -4,7 +4,7 @@ import io.balsa.backends.Repeated;
 import io.balsa.backends.zookeeper.Ensemble;
 import io.balsa.backends.zookeeper.Failures;
 import io.balsa.backends.zookeeper.Requests;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.Timer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

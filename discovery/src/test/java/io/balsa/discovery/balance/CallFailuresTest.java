@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.core.JsonParseException;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.FileNotFoundException;

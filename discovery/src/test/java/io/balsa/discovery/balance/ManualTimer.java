@@ -1,6 +1,6 @@
 package io.balsa.discovery.balance;
 
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,9 +3,9 @@ package io.balsa.discovery.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.TestTimeouts;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;

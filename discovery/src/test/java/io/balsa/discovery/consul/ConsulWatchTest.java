@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.backends.consul.ConsulStub;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.backend.RegistryListener;
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.Proxy;
 import java.util.Iterator;

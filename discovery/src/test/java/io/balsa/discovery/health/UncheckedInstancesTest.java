@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.TestCluster;

@@ -8,7 +8,7 @@ import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.ServiceUpdate.Changed;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.TestTimeouts;

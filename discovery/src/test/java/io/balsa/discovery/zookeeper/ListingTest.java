@@ -3,7 +3,7 @@ package io.balsa.discovery.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.discovery.ServiceSelection;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.io.IOException;
 import java.util.List;

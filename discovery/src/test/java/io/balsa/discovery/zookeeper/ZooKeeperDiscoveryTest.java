@@ -19,7 +19,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.node.CuttableLine;
+import io.balsa.statemachine.internal.node.CuttableLine;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.OutcomeUnknownException;
-import io.balsa.statemachine.node.CuttableLine;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.testing.BalsaCluster;
 import io.balsa.testing.TestCluster;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** When an answer is lost, the request may have had its effect. So make requests that have the same effect once and twice. */
@@ -40,16 +39,16 @@ class BlindRetryTest {
         }
     }
 
-    private static void test(TestCluster cluster, Mistaken orders) {
+    private static void test(TestCluster cluster, Mistaken orders) throws IOException {
         int port = Integer.parseInt(cluster.addresses().split(":", 2)[1]);
         SessionOptions options =
                 SessionOptions.builder().requestTimeout(Duration.ofSeconds(2)).build();
-        try (CuttableLine line = new CuttableLine(List.of(port));
-                StateClient client = StateClient.connect(line.address(), options)) {
+        try (LossyLink link = new LossyLink(port);
+                StateClient client = StateClient.connect(link.address(), options)) {
             assertThat(orders.count(client)).isZero();
-            line.loseAnswers();
+            link.loseResponses(true);
             assertThatThrownBy(() -> orders.add(client, "17")).isInstanceOf(OutcomeUnknownException.class);
-            line.restore();
+            link.loseResponses(false);
             orders.add(client, "17"); // The customer tries again.
             assertThat(orders.count(client)).as("orders of the day").isEqualTo(1);
         }
@@ -61,7 +60,7 @@ class BlindRetryTest {
     }
 
     @Test
-    void passesOnceMended(TestCluster cluster) {
+    void passesOnceMended(TestCluster cluster) throws IOException {
         test(cluster, new Mended());
     }
 }

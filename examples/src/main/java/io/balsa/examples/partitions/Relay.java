@@ -32,20 +32,20 @@ public final class Relay {
         try (Session session = Session.connect(arguments[1], options)) {
             Partitions outbox = Partitions.of(session, "outbox", PARTITIONS)
                     .instanceId(arguments[0], Duration.ZERO)
-                    .join(partition -> work(partition, arguments[2]));
+                    .join(partition -> work(arguments[0], partition, arguments[2]));
             try (outbox) {
                 System.in.readAllBytes();
             }
         }
     }
 
-    private static void work(Partition partition, String url) throws SQLException {
+    private static void work(String relay, Partition partition, String url) throws SQLException {
         try (Connection database = DriverManager.getConnection(url)) {
             database.setAutoCommit(false);
             for (long at = partition.checkpoint().orElse(0); partition.isOwned(); ) {
                 List<Long> rows = rowsAfter(database, partition.number(), at);
                 callBroker();
-                if (!deliver(database, partition, rows)) {
+                if (!deliver(database, relay, partition, rows)) {
                     return;
                 }
                 if (!rows.isEmpty()) {
@@ -82,14 +82,16 @@ public final class Relay {
 
     // An example prints what it does.
     @SuppressWarnings("SystemOut")
-    private static boolean deliver(Connection database, Partition partition, List<Long> rows) throws SQLException {
+    private static boolean deliver(Connection database, String relay, Partition partition, List<Long> rows)
+            throws SQLException {
         try (PreparedStatement insert =
-                database.prepareStatement("INSERT INTO delivered (id, part, token) VALUES (?, ?, ?)")) {
+                database.prepareStatement("INSERT INTO delivered (id, part, token, relay) VALUES (?, ?, ?, ?)")) {
             FENCE.guard(database, partition.name(), partition.token());
             for (long row : rows) {
                 insert.setLong(1, row);
                 insert.setInt(2, partition.number());
                 insert.setLong(3, partition.token());
+                insert.setString(4, relay);
                 insert.executeUpdate();
             }
             database.commit();

@@ -1,11 +1,7 @@
 package io.balsa.examples.partitions;
 
 import io.balsa.examples.Sandbox;
-import io.balsa.lock.partition.GroupKeys;
-import io.balsa.lock.partition.GroupReport;
-import io.balsa.statemachine.node.LocalCluster;
-import io.balsa.statemachine.session.KeyRange;
-import io.balsa.statemachine.session.StateClient;
+import io.balsa.statemachine.node.CoordinationNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.sql.Connection;
@@ -28,18 +24,18 @@ public final class SharedOutbox {
             "SELECT COUNT(*) FROM (SELECT id FROM outbox EXCEPT SELECT id FROM delivered)";
     private static final String STALE = "SELECT COUNT(*) FROM (SELECT token, MAX(token) OVER"
             + " (PARTITION BY part ORDER BY seq) AS newest FROM delivered) WHERE token < newest";
+    private static final String SHARES = "SELECT relay, COUNT(*) FROM delivered"
+            + " WHERE seq IN (SELECT MAX(seq) FROM delivered GROUP BY part) GROUP BY relay";
 
     private final Sandbox sandbox = new Sandbox();
     private final Map<String, Process> relays = new TreeMap<>();
     private final PrintStream out;
     private final Statement sql;
-    private final StateClient balsa;
     private long rows;
 
-    private SharedOutbox(PrintStream out, Statement sql, StateClient balsa) throws IOException {
+    private SharedOutbox(PrintStream out, Statement sql) throws IOException {
         this.out = out;
         this.sql = sql;
-        this.balsa = balsa;
     }
 
     /**
@@ -51,13 +47,16 @@ public final class SharedOutbox {
         Server server = Server.createTcpServer("-tcpPort", "0").start();
         try (Connection database = DriverManager.getConnection("jdbc:h2:mem:outbox");
                 Statement sql = database.createStatement();
-                LocalCluster cluster = LocalCluster.start(1);
-                StateClient balsa = StateClient.connect(cluster.clientAddresses())) {
+                CoordinationNode node = CoordinationNode.builder("n1")
+                        .member("n1", "127.0.0.1:0")
+                        .inMemory()
+                        .start()) {
             sql.execute("CREATE TABLE outbox (id BIGINT PRIMARY KEY, part INT)");
-            sql.execute("CREATE TABLE delivered (seq BIGINT AUTO_INCREMENT, id BIGINT, part INT, token BIGINT)");
+            sql.execute("CREATE TABLE delivered"
+                    + " (seq BIGINT AUTO_INCREMENT, id BIGINT, part INT, token BIGINT, relay VARCHAR)");
             Relay.FENCE.createTable(database);
-            return new SharedOutbox(out, sql, balsa)
-                    .play(cluster.clientAddresses(), "jdbc:h2:tcp://localhost:" + server.getPort() + "/mem:outbox");
+            return new SharedOutbox(out, sql)
+                    .play(node.clientAddress(), "jdbc:h2:tcp://localhost:" + server.getPort() + "/mem:outbox");
         } finally {
             server.stop();
         }
@@ -120,9 +119,7 @@ public final class SharedOutbox {
             for (int part = 0; part < Relay.PARTITIONS; part++) {
                 sql.execute("INSERT INTO outbox VALUES (" + ++rows + ", " + part + ")");
             }
-            Map<String, Integer> shares = new TreeMap<>();
-            GroupReport.of(balsa.keyValues().list(KeyRange.of(GroupKeys.ROOT).withValues()))
-                    .forEach(group -> group.instances().forEach(relay -> shares.put(relay.id(), relay.owned())));
+            Map<String, Integer> shares = shares();
             if (shares.keySet().equals(Set.of(names))
                     && shares.values().stream().allMatch(share -> share == Relay.PARTITIONS / names.length)
                     && ++balanced * POLL_MILLIS >= 1_000) {
@@ -132,6 +129,17 @@ public final class SharedOutbox {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         throw new IllegalStateException("the partitions were not spread over " + List.of(names));
+    }
+
+    /** Counts the partitions of each relay. A partition's owner is the relay that delivered its latest row. */
+    private Map<String, Integer> shares() throws SQLException {
+        Map<String, Integer> shares = new TreeMap<>();
+        try (ResultSet result = sql.executeQuery(SHARES)) {
+            while (result.next()) {
+                shares.put(result.getString(1), result.getInt(2));
+            }
+        }
+        return shares;
     }
 
     private long number(String query) throws SQLException {

@@ -6,7 +6,6 @@ import io.balsa.discovery.ServiceSelection;
 import io.balsa.examples.Instance;
 import io.balsa.examples.Sandbox;
 import io.balsa.examples.springcloud.Load.Call;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.io.IOException;
@@ -63,8 +62,9 @@ public final class RollingRestart {
         out.println("in it. Each call goes from the gateway to orders, and from there to stock by");
         out.println("RestClient, WebClient or OpenFeign. Nothing is configured to retry.");
         out.println();
-        int clientPort = LocalPorts.free();
-        Map<String, Instance> instances = describe(project, clientPort);
+        List<Integer> ports = Sandbox.freePorts(NAMES.size() + 1);
+        int clientPort = ports.get(NAMES.size());
+        Map<String, Instance> instances = describe(project, ports, clientPort);
         for (Instance instance : instances.values()) {
             instance.start();
         }
@@ -86,10 +86,11 @@ public final class RollingRestart {
     }
 
     /** The environment has the differences from each {@code application.yaml}: free ports, and loopback only. */
-    private static Map<String, Instance> describe(Path project, int clientPort) throws IOException {
+    private static Map<String, Instance> describe(Path project, List<Integer> ports, int clientPort)
+            throws IOException {
         Sandbox sandbox = new Sandbox();
         String nodes = NAMES.stream()
-                .map(name -> name + "=127.0.0.1:" + LocalPorts.free())
+                .map(name -> name + "=127.0.0.1:" + ports.get(NAMES.indexOf(name)))
                 .collect(Collectors.joining(","));
         Map<String, Instance> instances = new LinkedHashMap<>();
         for (String name : NAMES) {

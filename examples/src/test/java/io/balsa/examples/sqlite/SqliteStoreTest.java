@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.examples.Sandbox;
 import io.balsa.raft.RaftGroup;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskState;
@@ -124,8 +124,9 @@ class SqliteStoreTest {
                 }
             }
         };
-        String first = "127.0.0.1:" + LocalPorts.free();
-        String second = "127.0.0.1:" + LocalPorts.free();
+        List<String> addresses = Sandbox.freeAddresses(2);
+        String first = addresses.get(0);
+        String second = addresses.get(1);
         try (RaftGroup<SqliteStore> leader = member("n1", first, disk.resolve("n1"))
                         .diskState(opener)
                         .start();

@@ -1,7 +1,7 @@
 package io.balsa.backends;
 
-import io.balsa.raft.pools.SchedulingPool;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.platform.pools.SchedulingPool;
+import io.balsa.raft.internal.port.SystemClock;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.balsa.backends;
 
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package io.balsa.backends;
 
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.backends.consul.ConsulClients;
-import io.balsa.backends.redis.RedisAddresses;
+import io.balsa.backends.internal.redis.RedisAddresses;
 import io.lettuce.core.RedisURI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

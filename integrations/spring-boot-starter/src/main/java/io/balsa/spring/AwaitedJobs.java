@@ -1,8 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.internal.held.LockedCalls;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -4,10 +4,10 @@ import static io.balsa.testrules.StatefulSetModel.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.storage.metadata.OwnListEntry;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.storage.metadata.OwnListEntry;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;

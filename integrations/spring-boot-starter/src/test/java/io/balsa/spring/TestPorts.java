@@ -1,6 +1,6 @@
 package io.balsa.spring;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 
 /** Gives addresses at which nothing listens. */
 public final class TestPorts {

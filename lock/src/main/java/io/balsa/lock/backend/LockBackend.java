@@ -3,7 +3,7 @@ package io.balsa.lock.backend;
 import io.balsa.lock.Capability;
 import io.balsa.lock.LockDescription;
 import io.balsa.lock.UnsupportedCapabilityException;
-import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.Optional;

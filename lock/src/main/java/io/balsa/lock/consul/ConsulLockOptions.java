@@ -1,7 +1,7 @@
 package io.balsa.lock.consul;
 
 import io.balsa.backends.consul.ConsulClients;
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;
 

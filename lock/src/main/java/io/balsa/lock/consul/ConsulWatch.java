@@ -1,7 +1,7 @@
 package io.balsa.lock.consul;
 
 import io.balsa.backends.consul.ConsulThreads;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.Timer;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;

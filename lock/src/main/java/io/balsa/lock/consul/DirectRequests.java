@@ -1,6 +1,6 @@
 package io.balsa.lock.consul;
 
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Redacted;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.balsa.lock.fencing;
 
-import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.balsa.lock.fencing;
 
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.port.SystemClock;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -2,8 +2,8 @@ package io.balsa.lock.fencing;
 
 import io.balsa.lock.fencing.PostgresHolders.Holder;
 import io.balsa.lock.fencing.PostgresHolders.TableWriter;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.port.SystemClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import io.balsa.backends.redis.RedisRequests;
 import io.balsa.backends.redis.RedisServers;
 import io.balsa.backends.redis.RedisSettings;
 import io.balsa.lock.backend.Holding;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

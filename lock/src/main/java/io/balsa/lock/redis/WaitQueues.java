@@ -1,7 +1,7 @@
 package io.balsa.lock.redis;
 
 import io.balsa.backends.Loop;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.port.Backoff;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.balsa.lock.zookeeper;
 
 import io.balsa.backends.zookeeper.Failures;
 import io.balsa.lock.backend.Holding;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.Backoff;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.time.Duration;
 import java.util.List;

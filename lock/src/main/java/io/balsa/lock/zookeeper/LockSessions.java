@@ -1,9 +1,9 @@
 package io.balsa.lock.zookeeper;
 
 import io.balsa.backends.zookeeper.Ensemble;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.SystemClock;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;

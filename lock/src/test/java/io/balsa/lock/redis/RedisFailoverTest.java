@@ -7,7 +7,7 @@ import io.balsa.backends.redis.RedisProcess;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
-import io.balsa.statemachine.node.CuttableLine;
+import io.balsa.statemachine.internal.node.CuttableLine;
 import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;

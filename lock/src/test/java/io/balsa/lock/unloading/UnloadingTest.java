@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.redis.RedisProcess;
 import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.testrules.TestTimeouts;
 import java.io.File;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.statemachine.node.CuttableLine;
+import io.balsa.statemachine.internal.node.CuttableLine;
 import io.balsa.statemachine.session.SessionExpiredException;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;

@@ -1,9 +1,15 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.client.CallTrace;
+import io.balsa.raft.internal.port.ClientRequest;
 import java.util.concurrent.Executor;
 
-/** Decides which calls of a client are traced. Called on the threads of the callers. */
+/**
+ * Decides which calls of a client are traced. Called on the threads of the callers.
+ *
+ * @hidden It stays in this package, since compiled callers of {@code SessionOptions.Builder.tracing} name it.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public interface CallTracing {
     /** Traces no calls. */
     CallTracing NONE = new CallTracing() {

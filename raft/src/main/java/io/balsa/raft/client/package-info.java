@@ -1,9 +1,5 @@
 /**
- * The client of a group. It finds the leader, retries a request where that is safe, and tells a request that had no effect from one
- * with an unknown outcome. It works over any {@link io.balsa.raft.port.RaftService}, in the same process or over a connection.
- *
- * <p>Begin with {@link io.balsa.raft.client.RaftClient}, then {@code Call}, which has the attempts of one request.
- *
- * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
+ * The failures of a request, which say whether it took effect, and {@link io.balsa.raft.client.RaftClient}, which finds
+ * the leader and retries a request where that is safe.
  */
 package io.balsa.raft.client;

@@ -1,5 +1,7 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.internal.core.ConfigurationCodec;
+import io.balsa.raft.internal.core.Invariant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

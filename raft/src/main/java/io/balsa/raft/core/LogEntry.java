@@ -1,5 +1,6 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.internal.core.Invariant;
 import java.util.Arrays;
 import java.util.Objects;
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.internal.core.ConfigurationCodec;
 import java.util.Objects;
 
 /**

@@ -1,25 +1,5 @@
 /**
- * The Raft algorithm as a pure function: events and messages go in, messages, log entries and answers come out. The core uses no
- * clock, thread, logger, socket, file or global random number, so the same inputs always give the same outputs. The node, the
- * tests and the simulator all run this same code.
- *
- * <p>Begin with {@link io.balsa.raft.core.RaftCore}, which has the rules for servers (figure 2 of the paper). {@link
- * io.balsa.raft.core.Input}, {@link io.balsa.raft.core.Message} and {@link io.balsa.raft.core.Ready} are everything that goes in and
- * out. Each other class implements one section:
- *
- * <table>
- * <caption>Sections and classes</caption>
- * <tr><th>Section of the paper or the thesis<th>Class
- * <tr><td>Leader election (5.2, 5.4.1), pre-vote (thesis, 9.6)<td>{@code Election}
- * <tr><td>Log replication (5.3), commitment (5.4.2)<td>{@code Replication}, {@code Progress}, {@code Follower}, {@code RaftLog}
- * <tr><td>Membership changes (6; thesis, 4)<td>{@code MembershipChanger}, {@code Configuration}, {@code Quorum}
- * <tr><td>Leadership transfer (thesis, 3.10)<td>{@code LeadershipTransfer}
- * <tr><td>Linearizable reads (8; thesis, 6.4)<td>{@code ReadIndexQueue}, {@code FollowerReads}, {@code LeaderLease}
- * </table>
- *
- * <p>"The paper" is "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and Ousterhout. "The thesis" is
- * Ongaro's "Consensus: Bridging Theory and Practice". A section without a name is one of the paper.
- *
- * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
+ * The values of Raft that applications see: the IDs and roles of members, the membership and its changes, and log
+ * entries.
  */
 package io.balsa.raft.core;

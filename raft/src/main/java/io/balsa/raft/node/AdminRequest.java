@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 
 /** A change of membership or a transfer of leadership on its way through the node. */
 final class AdminRequest extends Request {

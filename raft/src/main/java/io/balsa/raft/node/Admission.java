@@ -1,17 +1,17 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.health.NextLeader;
-import io.balsa.raft.hosted.FunctionBatch;
-import io.balsa.raft.node.handoff.ReadLease;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.health.NextLeader;
+import io.balsa.raft.internal.node.handoff.ReadLease;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.RequestTrace;
+import io.balsa.raft.internal.state.hosted.FunctionBatch;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.port.RequestTrace;
 import io.balsa.raft.port.Responses;
-import io.balsa.raft.sessions.SessionCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,13 +1,13 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.health.Activities;
-import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.health.Part;
-import io.balsa.raft.hosted.HostedMachine;
-import io.balsa.raft.port.Clock;
+import io.balsa.raft.internal.core.Invariant;
+import io.balsa.raft.internal.health.Activities;
+import io.balsa.raft.internal.health.ApplyCost;
+import io.balsa.raft.internal.health.Part;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.StateMachine;
 import java.util.List;

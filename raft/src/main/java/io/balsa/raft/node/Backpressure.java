@@ -1,10 +1,10 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Entries;
-import io.balsa.raft.core.Message;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.node.durability.LogWriter;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.core.Entries;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.node.durability.LogWriter;
+import io.balsa.raft.internal.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

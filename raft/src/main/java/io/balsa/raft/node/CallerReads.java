@@ -1,14 +1,14 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.node.gate.ReaderTicket;
-import io.balsa.raft.node.gate.SharedReaders;
-import io.balsa.raft.node.handoff.ReadLease;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.node.gate.ReaderTicket;
+import io.balsa.raft.internal.node.gate.SharedReaders;
+import io.balsa.raft.internal.node.handoff.ReadLease;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.port.SystemClock;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.hosted.Checkpoints;
-import io.balsa.raft.threads.Task;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.state.hosted.Checkpoints;
 
 /** Copies, verifies and checksums checkpoints. It is a task of its own, so that the log is compacted however long that takes. */
 final class CheckpointTask implements Task {

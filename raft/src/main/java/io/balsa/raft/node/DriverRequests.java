@@ -1,14 +1,14 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.CoreOptions;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.NextLeader;
-import io.balsa.raft.node.durability.DurationListeners;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
+import io.balsa.raft.internal.core.CoreOptions;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.health.NextLeader;
+import io.balsa.raft.internal.node.durability.DurationListeners;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.threads.SharedTaskRunner;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.platform.threads.SharedTaskRunner;
+import io.balsa.raft.internal.port.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**

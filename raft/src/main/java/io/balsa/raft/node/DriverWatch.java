@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.core.Ready;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

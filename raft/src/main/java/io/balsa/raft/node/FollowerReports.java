@@ -2,10 +2,10 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.health.CommitAges;
-import io.balsa.raft.health.HealthReport;
-import io.balsa.raft.health.LeaderWarmup;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.health.CommitAges;
+import io.balsa.raft.internal.health.HealthReport;
+import io.balsa.raft.internal.health.LeaderWarmup;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.RaftService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

@@ -1,9 +1,9 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.threads.TaskRunner;
-import io.balsa.raft.threads.TaskSlot;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.threads.TaskRunner;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
+import io.balsa.raft.internal.port.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

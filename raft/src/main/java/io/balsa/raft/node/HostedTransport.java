@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.port.ForwardingTransport;
+import io.balsa.raft.internal.platform.threads.SharedTaskRunner;
+import io.balsa.raft.internal.port.ForwardingTransport;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.threads.SharedTaskRunner;
 
 /**
  * The transport of one of many groups in a process. A flush waits until the other groups on the same thread have had their turns, so that

@@ -1,9 +1,9 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.SystemClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -1,12 +1,12 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.hosted.Checkpoints;
-import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.Checkpoints;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.CoreOptions;
-import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.internal.core.CoreOptions;
+import io.balsa.raft.internal.port.MemoryBudget;
 
 /**
  * Divides the shares {@link MemoryBudget.Use#LOG} and {@link MemoryBudget.Use#SNAPSHOTS} among the queues of a node. All figures are bytes.

@@ -1,12 +1,12 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.health.Part;
-import io.balsa.raft.health.Vitals;
-import io.balsa.raft.hosted.Checkpoints;
-import io.balsa.raft.hosted.Divergence;
-import io.balsa.raft.logging.FallibleTask;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.members.MemberPolicy;
+import io.balsa.raft.internal.base.logging.FallibleTask;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.health.Part;
+import io.balsa.raft.internal.health.Vitals;
+import io.balsa.raft.internal.members.MemberPolicy;
+import io.balsa.raft.internal.state.hosted.Checkpoints;
+import io.balsa.raft.internal.state.hosted.Divergence;
 import io.balsa.raft.port.Health;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.FindingLog;
-import io.balsa.raft.health.Part;
-import io.balsa.raft.health.Vitals;
-import io.balsa.raft.hosted.HostHeartbeats;
-import io.balsa.raft.node.handoff.Observed;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.health.FindingLog;
+import io.balsa.raft.internal.health.Part;
+import io.balsa.raft.internal.health.Vitals;
+import io.balsa.raft.internal.node.handoff.Observed;
+import io.balsa.raft.internal.platform.threads.TaskRunner;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.state.hosted.HostHeartbeats;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

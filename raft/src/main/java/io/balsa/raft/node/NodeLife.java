@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.heap.HaltReason;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.heap.HaltReason;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.port.NodeState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.threads.Task;
-import io.balsa.raft.threads.TaskSlot;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.InvariantViolation;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.node.membership.MembershipWatch;
-import io.balsa.raft.node.membership.Rivals;
+import io.balsa.raft.internal.core.InvariantViolation;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.node.membership.MembershipWatch;
+import io.balsa.raft.internal.node.membership.Rivals;
+import io.balsa.raft.internal.port.Refusal;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.Refusal;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.Transport;
 import java.util.function.Consumer;

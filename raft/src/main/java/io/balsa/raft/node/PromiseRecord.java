@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.internal.port.HardStateStorage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 

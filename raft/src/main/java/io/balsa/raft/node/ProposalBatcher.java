@@ -1,11 +1,11 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,11 +1,11 @@
 package io.balsa.raft.node;
 
-import static io.balsa.raft.heap.PrimitiveTables.salted;
+import static io.balsa.raft.internal.base.heap.PrimitiveTables.salted;
 
-import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.heap.PrimitiveTables;
-import io.balsa.raft.port.CommandEnvelope;
-import io.balsa.raft.sessions.SessionCommand;
+import io.balsa.raft.internal.base.heap.PrimitiveTables;
+import io.balsa.raft.internal.health.ApplyCost;
+import io.balsa.raft.internal.port.CommandEnvelope;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;

@@ -2,12 +2,12 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.hosted.HostHeartbeats;
-import io.balsa.raft.threads.Signal;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.platform.threads.Signal;
+import io.balsa.raft.internal.state.hosted.HostHeartbeats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

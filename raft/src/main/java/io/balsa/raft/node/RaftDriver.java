@@ -1,32 +1,32 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.HealthReport;
-import io.balsa.raft.health.Vitals;
-import io.balsa.raft.hosted.HostHeartbeats;
-import io.balsa.raft.node.durability.DurationListeners;
-import io.balsa.raft.node.durability.HardStateWriter;
-import io.balsa.raft.node.durability.LogWriter;
-import io.balsa.raft.node.handoff.Mailbox;
-import io.balsa.raft.node.handoff.Observed;
-import io.balsa.raft.node.handoff.PeerEvent;
-import io.balsa.raft.node.handoff.ReadLease;
-import io.balsa.raft.node.handoff.Reports;
-import io.balsa.raft.node.membership.MembershipWatch;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.CommandEnvelope;
-import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.health.HealthReport;
+import io.balsa.raft.internal.health.Vitals;
+import io.balsa.raft.internal.node.durability.DurationListeners;
+import io.balsa.raft.internal.node.durability.HardStateWriter;
+import io.balsa.raft.internal.node.durability.LogWriter;
+import io.balsa.raft.internal.node.handoff.Mailbox;
+import io.balsa.raft.internal.node.handoff.Observed;
+import io.balsa.raft.internal.node.handoff.PeerEvent;
+import io.balsa.raft.internal.node.handoff.ReadLease;
+import io.balsa.raft.internal.node.handoff.Reports;
+import io.balsa.raft.internal.node.membership.MembershipWatch;
+import io.balsa.raft.internal.platform.threads.Signal;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.CommandEnvelope;
+import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.state.hosted.HostHeartbeats;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.threads.Signal;
-import io.balsa.raft.threads.Task;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -123,7 +123,7 @@ final class RaftDriver implements Task {
 
     /**
      * @param wakeup signals this task
-     * @param queuedDrivers see {@link io.balsa.raft.threads.TaskSlot#queuedDrivers}
+     * @param queuedDrivers see {@link io.balsa.raft.internal.platform.threads.TaskSlot#queuedDrivers}
      * @param notLeader makes the answer to requests that need the leader
      * @param onRoleChange called on the driver's thread; must not block
      * @param onAppendEntries gets the sender of each such message, in the same way

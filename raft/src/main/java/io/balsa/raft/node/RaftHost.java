@@ -1,14 +1,14 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.heap.SharedLimit;
-import io.balsa.raft.node.durability.GroupSync;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.GroupLogs;
-import io.balsa.raft.port.GroupTransports;
+import io.balsa.raft.internal.base.heap.SharedLimit;
+import io.balsa.raft.internal.node.durability.GroupSync;
+import io.balsa.raft.internal.platform.threads.SharedTaskRunner;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.GroupLogs;
+import io.balsa.raft.internal.port.GroupTransports;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.threads.SharedTaskRunner;
-import io.balsa.raft.threads.TaskSlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +21,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * Runs one node of each of many groups in this process. The nodes share a few threads and one network port, so an idle group costs next to
- * nothing. This process has the same name in every group. Logs in a shared place ({@link io.balsa.raft.port.LogStorage#shared()}) are synced
- * together; close the host before them. The process keeps running until the host is closed, also after {@code main} has returned.
- * Thread-safe.
+ * nothing. This process has the same name in every group. Logs in a shared place ({@link
+ * io.balsa.raft.internal.port.LogStorage#shared()}) are synced together; close the host before them. The process keeps
+ * running until the host is closed, also after {@code main} has returned. Thread-safe.
  *
  * <p>{@code io.balsa.raft.RaftGroups} makes a host with its log and its port, and marks its data, so that peers reject
  * an old copy of it. Use this class only for other logs or networks.

@@ -4,49 +4,50 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.HealthReport;
-import io.balsa.raft.health.HostMonitor;
-import io.balsa.raft.heap.HaltReason;
-import io.balsa.raft.heap.PrimitiveTables;
-import io.balsa.raft.hosted.BatchService;
-import io.balsa.raft.hosted.FunctionBatch;
-import io.balsa.raft.hosted.HostedMachine;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.members.MemberPolicy;
-import io.balsa.raft.node.durability.GroupSync;
-import io.balsa.raft.node.handoff.Observed;
-import io.balsa.raft.node.membership.AddressCheck;
-import io.balsa.raft.node.membership.ListCheck;
-import io.balsa.raft.node.membership.MemberNames;
-import io.balsa.raft.node.membership.MembershipWatch;
-import io.balsa.raft.pools.RetryingExecutor;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
+import io.balsa.raft.internal.base.heap.HaltReason;
+import io.balsa.raft.internal.base.heap.PrimitiveTables;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.health.HealthReport;
+import io.balsa.raft.internal.health.HostMonitor;
+import io.balsa.raft.internal.members.MemberPolicy;
+import io.balsa.raft.internal.node.BalsaVersion;
+import io.balsa.raft.internal.node.durability.GroupSync;
+import io.balsa.raft.internal.node.handoff.Observed;
+import io.balsa.raft.internal.node.membership.AddressCheck;
+import io.balsa.raft.internal.node.membership.ListCheck;
+import io.balsa.raft.internal.node.membership.MemberNames;
+import io.balsa.raft.internal.node.membership.MembershipWatch;
+import io.balsa.raft.internal.platform.pools.RetryingExecutor;
+import io.balsa.raft.internal.platform.threads.TaskRunner;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.CommandEnvelope;
+import io.balsa.raft.internal.port.GroupLogs;
+import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.KnownMembers;
+import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.MemberCommands;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.NodeHost;
+import io.balsa.raft.internal.port.PeerDirectory;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.internal.state.hosted.BatchService;
+import io.balsa.raft.internal.state.hosted.FunctionBatch;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.port.ClusterHealth;
-import io.balsa.raft.port.CommandEnvelope;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.GroupLogs;
-import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.Health;
-import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LeaderHint;
-import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.port.MemberCommands;
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.NodeHost;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
-import io.balsa.raft.port.PeerDirectory;
-import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Responses;
-import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -735,7 +736,10 @@ public final class RaftNode implements RaftService, AutoCloseable {
             return this;
         }
 
-        /** Gives the node's tasks their threads; each has a thread of its own unless set. See {@link io.balsa.raft.threads}. */
+        /**
+         * Gives the node's tasks their threads; each has a thread of its own unless set. See {@link
+         * io.balsa.raft.internal.platform.threads}.
+         */
         public Builder dutyRunner(TaskRunner value) {
             description.taskRunner = Objects.requireNonNull(value, "dutyRunner");
             return this;

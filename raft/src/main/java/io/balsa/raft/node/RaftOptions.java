@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.CoreOptions;
+import io.balsa.raft.internal.core.CoreOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;

@@ -1,9 +1,9 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.core.Ready;
+import io.balsa.raft.internal.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.hosted.FunctionBatch;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Watcher;
+import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.port.Watcher;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;

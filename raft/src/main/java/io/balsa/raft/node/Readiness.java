@@ -1,10 +1,10 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.node.membership.MembershipWatch;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.node.membership.MembershipWatch;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NotReadyException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.hosted.HostedMachine;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;

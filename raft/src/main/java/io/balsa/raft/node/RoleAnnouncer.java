@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.core.Ready;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

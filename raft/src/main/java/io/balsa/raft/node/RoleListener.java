@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Ready;
+import io.balsa.raft.internal.core.Ready;
 
 /** Called when a node's role, term or leader changes. */
 @FunctionalInterface

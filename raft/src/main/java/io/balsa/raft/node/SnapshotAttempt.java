@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.hosted.SnapshotTarget;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.SnapshotTarget;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;

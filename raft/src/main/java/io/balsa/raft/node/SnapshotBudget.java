@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.threads.Signal;
+import io.balsa.raft.internal.platform.threads.Signal;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.hosted.CloseBudget;
-import io.balsa.raft.hosted.EmptySnapshotException;
-import io.balsa.raft.hosted.HostedMachine;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.node.gate.SharedReaders;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.node.gate.SharedReaders;
+import io.balsa.raft.internal.state.hosted.CloseBudget;
+import io.balsa.raft.internal.state.hosted.EmptySnapshotException;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

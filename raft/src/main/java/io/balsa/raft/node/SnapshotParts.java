@@ -1,12 +1,12 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.hosted.Checkpoints;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.Checkpoints;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,15 +1,15 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.node.handoff.Reports;
-import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.node.handoff.Reports;
+import io.balsa.raft.internal.platform.threads.Signal;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.internal.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.threads.Signal;
-import io.balsa.raft.threads.Task;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;

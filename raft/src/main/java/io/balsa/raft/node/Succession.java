@@ -2,10 +2,10 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.HealthReport;
-import io.balsa.raft.health.Vitals;
+import io.balsa.raft.internal.health.HealthReport;
+import io.balsa.raft.internal.health.Vitals;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.node.FollowerReports.Follower;
-import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.Health;
 import java.util.Collection;
 import java.util.Comparator;

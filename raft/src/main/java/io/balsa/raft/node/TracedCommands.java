@@ -2,9 +2,9 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.CommandTrace;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.port.CommandTrace;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -18,7 +18,7 @@
  * {@code ProposalQueue} if it must wait for its turn, {@code ProposalBatcher}, the core, {@code LogWriter} and the
  * transport, the core again, {@code Applier}, {@code AppendedProposals}.
  *
- * <p>A command can meet three limits, and the refusal ({@link io.balsa.raft.port.ClientResponse.Busy}) names the one that it met:
+ * <p>A command can meet three limits, and the refusal ({@code Busy}) names the one that it met:
  *
  * <ul>
  *   <li>{@code RequestTable} limits the unanswered requests of the node. The queues behind it need no limits of their own.
@@ -27,18 +27,16 @@
  *       does not cover them.
  * </ul>
  *
- * <p>Which task runs on which thread is decided in {@link io.balsa.raft.threads}.
+ * <p>Which task runs on which thread is decided in {@code internal.platform.threads}.
  *
- * <p>Subjects with a narrow edge have subpackages, which use nothing of this one: {@code durability},
- * {@code membership}, {@code transfer}, {@code gate} and {@code handoff}. The others share the requests in flight with
- * the driver and the applier, or use internals of a public type such as {@code CompactionPolicy}. Each list begins
- * with the class to read first.
+ * <p>Subjects with a narrow edge are below {@code internal.node}, and use nothing of this package. The others share the
+ * requests in flight with the driver and the applier, or use internals of a public type such as
+ * {@code CompactionPolicy}. Each list begins with the class to read first.
  *
  * <dl>
  *   <dt>Assembly and life cycle
  *   <dd>{@code RaftNode}, {@code NodeMachinery}, {@code NodeDescription}, {@code NodeTasks}, {@code NodeLife},
- *       {@code RaftOptions}, {@code MemoryLimits}, {@code Recovery}, {@code StoppedReplay}, {@code Readiness},
- *       {@code Handover}, {@code ProcessHold}, {@code BalsaVersion}
+ *       {@code RaftOptions}, {@code MemoryLimits}, {@code Readiness}, {@code Handover}, {@code ProcessHold}
  *   <dt>Requests of clients
  *   <dd>{@code Admission}, {@code Request}, {@code RequestTable}, {@code Budget}, {@code Callback},
  *       {@code AdminRequest}, {@code NextLeaderRequests}
@@ -55,7 +53,7 @@
  *   <dt>Taking snapshots
  *   <dd>{@code SnapshotTaker}, {@code SnapshotWriter}, {@code SnapshotAttempt}, {@code SnapshotRequests},
  *       {@code CheckpointTask}, {@code CompactionPolicy}, {@code LogRetention}
- *   <dt>Snapshots for followers and backups; the subpackage {@code transfer} has the protocol
+ *   <dt>Snapshots for followers and backups; {@code internal.node.transfer} has the protocol
  *   <dd>{@code SnapshotTransfer}, {@code ReceivedSnapshot}, {@code SnapshotParts}, {@code SnapshotPartRead},
  *       {@code RateLimit}
  *   <dt>Health
@@ -68,7 +66,5 @@
  *   <dd>{@code RaftHost}, {@code HostBounds}, {@code Reclaimer}, {@code HostedTransport},
  *       {@code Quiescence}, {@code SnapshotBudget}, {@code SnapshotSlot}
  * </dl>
- *
- * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft.node;

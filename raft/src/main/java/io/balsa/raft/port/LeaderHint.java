@@ -20,7 +20,7 @@ public record LeaderHint(NodeId id, String clientAddress, long bootId) {
         this(id, clientAddress, 0);
     }
 
-    /** Whether the server that gave this hint understands {@link ClientRequest.Forward}. */
+    /** Whether the server that gave this hint understands {@code ClientRequest.Forward}. */
     public boolean canForward() {
         return bootId != 0;
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.internal.port.MemoryBudget;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

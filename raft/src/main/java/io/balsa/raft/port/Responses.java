@@ -1,8 +1,12 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.internal.port.ClientResponse;
 import java.util.List;
 
-/** Receives the responses to the commands of {@link RaftService#submitAll}: one for each command, in any order, on any thread. */
+/**
+ * Receives the responses to the commands of {@code RaftService.submitAll}: one for each command, in any order, on any
+ * thread.
+ */
 @FunctionalInterface
 public interface Responses {
     /**

@@ -1,9 +1,12 @@
 package io.balsa.raft.port;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.InvariantViolation;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.core.InvariantViolation;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.port.Identification;
+import io.balsa.raft.internal.port.Obstacle;
+import io.balsa.raft.internal.port.Refusal;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,11 +1,5 @@
 /**
- * The interfaces between a node and its surroundings: storage, network, time, the state machine and clients. A node depends only on
- * these interfaces, so the simulator can replace every file, connection and clock. Each interface states what an implementation must
- * guarantee, above all what must be durable and when.
- *
- * <p>Begin with {@link io.balsa.raft.port.LogStorage} and {@link io.balsa.raft.port.StateMachine}, then {@link
- * io.balsa.raft.port.Transport}. Clients use {@link io.balsa.raft.port.RaftService}.
- *
- * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
+ * What a node reports, and what it asks of an application: its status and health, the consistency of reads,
+ * credentials, and the interfaces of a state on disk and of a raw state machine.
  */
 package io.balsa.raft.port;

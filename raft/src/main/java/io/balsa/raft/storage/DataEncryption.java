@@ -16,10 +16,14 @@ import javax.crypto.spec.SecretKeySpec;
  * @param clusterId data of other clusters can't be decrypted
  * @param place the directory or the backup, for messages
  * @param isBackup whether the place is a backup
+ *
+ * @hidden It stays in this package for access to the secrets of keys.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public record DataEncryption(EncryptionKeys keys, String clusterId, Path place, boolean isBackup) {
-    static final int NONCE_BYTES = 12;
-    static final int TAG_BYTES = 16;
+    public static final int NONCE_BYTES = 12;
+    public static final int KEY_ID_BYTES = EncryptionKey.ID_BYTES;
+    public static final int TAG_BYTES = 16;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -59,7 +63,7 @@ public record DataEncryption(EncryptionKeys keys, String clusterId, Path place, 
      * @param id of the key from which it is derived
      * @throws StorageException if there is no key with this id
      */
-    SecretKeySpec derive(String id, String purpose, byte[] salt) {
+    public SecretKeySpec derive(String id, String purpose, byte[] salt) {
         return keys.find(id)
                 .orElseThrow(() -> new StorageException(
                         isBackup
@@ -74,7 +78,7 @@ public record DataEncryption(EncryptionKeys keys, String clusterId, Path place, 
         return random;
     }
 
-    static Cipher newCipher() {
+    public static Cipher newCipher() {
         try {
             return Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
@@ -82,12 +86,12 @@ public record DataEncryption(EncryptionKeys keys, String clusterId, Path place, 
         }
     }
 
-    /** @param nonce never the same for the same key */
-    static void begin(Cipher cipher, int mode, SecretKeySpec key, byte[] nonce) throws GeneralSecurityException {
+    /** Prepares a cipher for one message. The nonce must never repeat for a key. */
+    public static void begin(Cipher cipher, int mode, SecretKeySpec key, byte[] nonce) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
     }
 
-    static String idOf(byte[] bytes, int offset) {
+    public static String idOf(byte[] bytes, int offset) {
         return HexFormat.of().formatHex(bytes, offset, offset + EncryptionKey.ID_BYTES);
     }
 

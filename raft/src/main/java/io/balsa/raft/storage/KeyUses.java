@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 /**
  * The keys that the files of a data directory may need, in the order in which they were used. The last one encrypts new data. As text, for
  * example {@code none@1200,ab12cd34}: the log up to entry 1200 is not encrypted, and later entries are encrypted with the key with this id.
+ *
+ * @hidden It stays in this package for access to the list of keys.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public record KeyUses(List<Use> uses) {
     /** Stands for the key of data that is not encrypted. */
     public static final String NONE = "none";

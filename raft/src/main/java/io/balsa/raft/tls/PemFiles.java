@@ -1,5 +1,6 @@
 package io.balsa.raft.tls;
 
+import io.balsa.raft.internal.network.tls.Der;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -25,8 +26,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads certificates and private keys from PEM files. Each failure says how to mend the file. */
-final class PemFiles {
+/**
+ * Reads certificates and private keys from PEM files. Each failure says how to mend the file.
+ *
+ * @hidden It stays in this package for access to the constructor of {@code TlsFileException}.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
+public final class PemFiles {
     private static final int MAX_BYTES = 1 << 20;
     private static final String CERTIFICATE = "-----BEGIN CERTIFICATE-----";
     private static final Pattern KEY =
@@ -38,17 +44,17 @@ final class PemFiles {
     private PemFiles() {}
 
     /** The failure for a file that was read, but can't serve its purpose. The cause may be null. */
-    static TlsFileException unusable(Path file, String problem, Throwable cause) {
+    public static TlsFileException unusable(Path file, String problem, Throwable cause) {
         return new TlsFileException(file, problem, cause);
     }
 
     /** All certificates of a file, in its order. There is at least one. */
-    static List<X509Certificate> certificates(Path file) {
+    public static List<X509Certificate> certificates(Path file) {
         return certificates(file, read(file));
     }
 
     /** Ignores keys and other text between the certificates (RFC 7468, section 2). */
-    static List<X509Certificate> certificates(Path file, String text) {
+    public static List<X509Certificate> certificates(Path file, String text) {
         List<X509Certificate> certificates = new ArrayList<>();
         for (int begin = text.indexOf(CERTIFICATE); begin >= 0; begin = text.indexOf(CERTIFICATE, begin + 1)) {
             try {
@@ -64,8 +70,12 @@ final class PemFiles {
         return List.copyOf(certificates);
     }
 
-    /** @throws IllegalArgumentException if the text does not begin with a certificate */
-    static X509Certificate parse(String text) {
+    /**
+     * Parses the first certificate of a text.
+     *
+     * @throws IllegalArgumentException if the text does not begin with one
+     */
+    public static X509Certificate parse(String text) {
         try {
             return (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
@@ -75,17 +85,17 @@ final class PemFiles {
     }
 
     /** The private key of a file, which must belong to a certificate. */
-    static PrivateKey key(Path file, PublicKey publicKey, Path certificateFile) {
+    public static PrivateKey key(Path file, PublicKey publicKey, Path certificateFile) {
         return key(file, read(file), publicKey, certificateFile);
     }
 
     /** Also true of a key that was cut off. */
-    static boolean hasKey(String text) {
+    public static boolean hasKey(String text) {
         return text.contains("PRIVATE KEY-----");
     }
 
     /** The one of the private keys in a file's text that belongs to a certificate. */
-    static PrivateKey key(Path file, String text, PublicKey publicKey, Path certificateFile) {
+    public static PrivateKey key(Path file, String text, PublicKey publicKey, Path certificateFile) {
         TlsFileException failure = new TlsFileException(
                 file, "has no private key; expected a PEM file with a line '-----BEGIN PRIVATE KEY-----'", null);
         for (Matcher matcher = KEY.matcher(text); matcher.find(); ) {
@@ -162,7 +172,7 @@ final class PemFiles {
         return signature.verify(signed);
     }
 
-    static String read(Path file) {
+    public static String read(Path file) {
         try {
             if (Files.size(file) > MAX_BYTES) {
                 throw new TlsFileException(file, "is larger than 1 MiB; is this the right file?", null);

@@ -1,12 +1,12 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.NextLeader;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.health.NextLeader;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.ProgressFuture;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.LeaderHint;
-import io.balsa.raft.port.ProgressFuture;
-import io.balsa.raft.port.RaftService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

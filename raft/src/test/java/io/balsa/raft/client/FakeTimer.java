@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.internal.client.Timer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.balsa.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.memory.MovableClock;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.memory.MovableClock;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

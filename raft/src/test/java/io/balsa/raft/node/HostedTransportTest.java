@@ -3,12 +3,12 @@ package io.balsa.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.platform.threads.SharedTaskRunner;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.threads.SharedTaskRunner;
-import io.balsa.raft.threads.Task;
-import io.balsa.raft.threads.TaskSlot;
 import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.Collections;

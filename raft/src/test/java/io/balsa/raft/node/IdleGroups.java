@@ -1,18 +1,18 @@
 package io.balsa.raft.node;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.memory.MemoryHardStateStorage;
+import io.balsa.raft.internal.memory.MemoryLogStorage;
+import io.balsa.raft.internal.memory.MemorySnapshotStorage;
+import io.balsa.raft.internal.network.peer.NettyGroupTransports;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.memory.MemoryHardStateStorage;
-import io.balsa.raft.memory.MemoryLogStorage;
-import io.balsa.raft.memory.MemorySnapshotStorage;
-import io.balsa.raft.network.peer.NettyGroupTransports;
-import io.balsa.raft.port.SystemClock;
-import io.balsa.raft.storage.metadata.KnownPeers;
+import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;

@@ -2,8 +2,8 @@ package io.balsa.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.core.Ready;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.balsa.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.core.Ready;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.port.SystemClock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

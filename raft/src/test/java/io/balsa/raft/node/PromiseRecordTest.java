@@ -2,8 +2,8 @@ package io.balsa.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.core.HardState;
-import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.port.HardStateStorage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

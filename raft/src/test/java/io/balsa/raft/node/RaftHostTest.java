@@ -9,10 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.port.SystemClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,13 +2,13 @@ package io.balsa.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.core.CoreOptions;
-import io.balsa.raft.core.HardState;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.memory.MemoryLogStorage;
+import io.balsa.raft.internal.core.CoreOptions;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.Input;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.memory.MemoryLogStorage;
 import java.util.List;
 import java.util.Optional;
 import org.agrona.collections.MutableLong;

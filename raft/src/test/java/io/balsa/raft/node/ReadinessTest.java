@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.port.Obstacle;
+import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.NotReadyException;
-import io.balsa.raft.port.Obstacle;
-import io.balsa.raft.port.Refusal;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.port.SystemClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

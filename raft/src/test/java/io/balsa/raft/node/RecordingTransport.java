@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Message;
+import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.port.Transport;
 import java.util.ArrayList;
 import java.util.List;

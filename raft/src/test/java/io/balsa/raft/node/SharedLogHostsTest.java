@@ -8,12 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.internal.storage.directory.DataDirectory;
+import io.balsa.raft.internal.storage.log.SharedGroupLogs;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.port.SystemClock;
-import io.balsa.raft.storage.directory.DataDirectory;
-import io.balsa.raft.storage.log.SharedGroupLogs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.SnapshotStorage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

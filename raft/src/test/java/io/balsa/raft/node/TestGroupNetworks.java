@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.GroupTransports;
+import io.balsa.raft.internal.port.GroupTransports;
 import io.balsa.raft.port.Transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.HardState;
-import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.port.HardStateStorage;
 import java.util.concurrent.CountDownLatch;
 
 /** Term and vote in memory. Saving can be delayed or made to fail. Keeps its content when it is closed. */

@@ -1,8 +1,8 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.memory.MemoryLogStorage;
-import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.internal.memory.MemoryLogStorage;
+import io.balsa.raft.internal.port.LogStorage;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.port.Transport;
 import java.util.List;
 import java.util.Map;

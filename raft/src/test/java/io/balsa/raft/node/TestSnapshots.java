@@ -1,9 +1,9 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.port.SnapshotDamagedException;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.SnapshotStorage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.core.CoreOptions;
-import io.balsa.raft.health.ApplyCost;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.CommandEnvelope;
-import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.internal.core.CoreOptions;
+import io.balsa.raft.internal.health.ApplyCost;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.CommandEnvelope;
+import io.balsa.raft.internal.port.RequestTrace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

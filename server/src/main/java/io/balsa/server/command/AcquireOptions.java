@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.io.File;

@@ -2,7 +2,7 @@ package io.balsa.server.command;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.server.RuntimeModules;
 import java.lang.management.ManagementFactory;
 

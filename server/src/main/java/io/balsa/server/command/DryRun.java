@@ -3,7 +3,7 @@ package io.balsa.server.command;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.JsonWriter;
 import io.balsa.server.json.KeyJson;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Lifetime;

@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

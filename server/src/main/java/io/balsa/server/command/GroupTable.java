@@ -1,12 +1,12 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.catalog.HostService;
-import io.balsa.raft.catalog.HostsView;
-import io.balsa.raft.health.CommitAges;
-import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.internal.health.CommitAges;
+import io.balsa.raft.internal.health.HealthVerdict;
+import io.balsa.raft.internal.hosts.catalog.HostService;
+import io.balsa.raft.internal.hosts.catalog.HostsView;
+import io.balsa.raft.internal.network.server.GroupSummary;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.server.GroupSummary;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonObject;

@@ -1,11 +1,11 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.catalog.HostService;
-import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.hosts.catalog.HostService;
+import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;

@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.health.HealthText;
+import io.balsa.raft.internal.health.HealthText;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.LockJson;
 import io.balsa.statemachine.session.LockInfo;

@@ -1,11 +1,11 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.catalog.Move;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.HealthText;
+import io.balsa.raft.internal.health.HealthText;
+import io.balsa.raft.internal.hosts.catalog.Move;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;

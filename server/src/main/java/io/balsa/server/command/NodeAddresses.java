@@ -1,8 +1,8 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.internal.network.connection.PinnedHost;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.connection.PinnedHost;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.port.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

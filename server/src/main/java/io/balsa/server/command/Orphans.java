@@ -3,7 +3,7 @@ package io.balsa.server.command;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
-import io.balsa.raft.pools.SchedulingPool;
+import io.balsa.raft.internal.platform.pools.SchedulingPool;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

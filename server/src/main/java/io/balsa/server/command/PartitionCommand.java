@@ -1,10 +1,10 @@
 package io.balsa.server.command;
 
-import io.balsa.lock.partition.GroupChanges;
-import io.balsa.lock.partition.GroupChanges.Change;
-import io.balsa.lock.partition.GroupKeys;
-import io.balsa.lock.partition.GroupReport;
-import io.balsa.raft.health.HealthText;
+import io.balsa.lock.internal.partition.GroupChanges;
+import io.balsa.lock.internal.partition.GroupChanges.Change;
+import io.balsa.lock.internal.partition.GroupKeys;
+import io.balsa.lock.internal.partition.GroupReport;
+import io.balsa.raft.internal.health.HealthText;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

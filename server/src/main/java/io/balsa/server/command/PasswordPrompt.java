@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.io.BufferedReader;

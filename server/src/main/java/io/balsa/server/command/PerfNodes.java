@@ -2,8 +2,8 @@ package io.balsa.server.command;
 
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.HealthReport;
-import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.internal.health.HealthReport;
+import io.balsa.raft.internal.health.HealthVerdict;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;

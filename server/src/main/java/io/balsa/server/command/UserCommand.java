@@ -1,7 +1,7 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.health.HealthText;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.health.HealthText;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

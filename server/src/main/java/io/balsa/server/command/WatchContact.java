@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

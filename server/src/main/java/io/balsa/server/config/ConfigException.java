@@ -1,6 +1,6 @@
 package io.balsa.server.config;
 
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Redacted;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.nio.file.Path;

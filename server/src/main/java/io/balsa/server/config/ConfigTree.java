@@ -1,8 +1,8 @@
 package io.balsa.server.config;
 
-import io.balsa.discovery.config.EnvironmentReferences;
-import io.balsa.discovery.config.YamlTree;
-import io.balsa.raft.storage.files.FileOwners;
+import io.balsa.discovery.internal.config.EnvironmentReferences;
+import io.balsa.discovery.internal.config.YamlTree;
+import io.balsa.raft.internal.storage.files.FileOwners;
 import io.balsa.server.TextFiles;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.File;

@@ -1,10 +1,10 @@
 package io.balsa.server.config;
 
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.client.Durations;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.base.logging.Redacted;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.logging.Redacted;
 import io.balsa.server.TextFiles;
 import io.balsa.server.UserPath;
 import java.io.IOException;

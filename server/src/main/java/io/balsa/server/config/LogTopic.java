@@ -9,15 +9,16 @@ import java.util.stream.Collectors;
 public enum LogTopic {
     /** Elections, members and requests. */
     RAFT(
-            "io.balsa.raft.assembly",
-            "io.balsa.raft.client",
             "io.balsa.raft.node",
-            "io.balsa.raft.port",
-            "io.balsa.raft.threads"),
+            "io.balsa.raft.internal.assembly",
+            "io.balsa.raft.internal.client",
+            "io.balsa.raft.internal.node",
+            "io.balsa.raft.internal.port",
+            "io.balsa.raft.internal.platform.threads"),
     /** Connections of nodes and clients. */
-    NETWORK("io.balsa.raft.network", "io.balsa.raft.tls"),
+    NETWORK("io.balsa.raft.internal.network"),
     /** The log, snapshots and other files. */
-    STORAGE("io.balsa.raft.storage"),
+    STORAGE("io.balsa.raft.internal.storage"),
     /** Locks, sessions and key-values. */
     LOCKS("io.balsa.lock", "io.balsa.statemachine"),
     /** Services and their health. */
@@ -27,7 +28,7 @@ public enum LogTopic {
     /** The HTTP port. */
     HTTP("io.balsa.server.http"),
     /** Leaders that come and go, missing members, and disks and quotas that are nearly full. */
-    EVENTS("io.balsa.raft.health", "io.balsa.server.events");
+    EVENTS("io.balsa.raft.internal.health", "io.balsa.server.events");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of makes it.
     private final List<String> packages;

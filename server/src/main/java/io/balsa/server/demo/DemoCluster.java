@@ -1,7 +1,7 @@
 package io.balsa.server.demo;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;

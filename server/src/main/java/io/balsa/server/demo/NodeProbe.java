@@ -1,11 +1,11 @@
 package io.balsa.server.demo;
 
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.network.connection.NetworkThreads;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.Map;

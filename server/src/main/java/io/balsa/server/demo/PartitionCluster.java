@@ -1,6 +1,6 @@
 package io.balsa.server.demo;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.demo.PartitionNode.Question;
 import java.io.BufferedReader;
 import java.io.IOException;

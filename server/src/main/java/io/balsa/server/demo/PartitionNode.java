@@ -7,7 +7,7 @@ import io.balsa.cap.CapSession;
 import io.balsa.cap.EmbeddedCapNode;
 import io.balsa.cap.NoQuorumException;
 import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.gossip.MemberGossip;
+import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;

@@ -1,6 +1,6 @@
 package io.balsa.server.demo;
 
-import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;

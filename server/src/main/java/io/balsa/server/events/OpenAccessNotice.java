@@ -1,7 +1,7 @@
 package io.balsa.server.events;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.statemachine.node.CoordinationNode;

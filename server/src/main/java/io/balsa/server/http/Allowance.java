@@ -1,6 +1,6 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.port.MemoryShare;
+import io.balsa.raft.internal.port.MemoryShare;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package io.balsa.server.http;
 
 import io.balsa.server.json.JsonFields;
 import io.balsa.server.json.JsonReader;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.netty.handler.codec.http.HttpUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

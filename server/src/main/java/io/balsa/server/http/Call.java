@@ -1,6 +1,6 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientIdentity;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRefusedException;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.raft.port.Credentials;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.session.CompactedException;

@@ -1,8 +1,8 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.tls.PeerCertificate;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.network.tls.PeerCertificate;
+import io.balsa.raft.internal.port.ClientIdentity;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

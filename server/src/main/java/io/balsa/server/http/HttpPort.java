@@ -1,11 +1,11 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.internal.network.tls.PeerCertificate;
+import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.pools.QueuingPool;
-import io.balsa.raft.port.DaemonThreads;
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.tls.PeerCertificate;
-import io.balsa.raft.tls.TlsContext;
+import io.balsa.raft.internal.platform.pools.QueuingPool;
+import io.balsa.raft.internal.port.DaemonThreads;
+import io.balsa.raft.internal.port.MemoryBudget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -1,8 +1,8 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.config.ServerConfig;

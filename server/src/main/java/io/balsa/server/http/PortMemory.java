@@ -1,8 +1,8 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.MemoryBudget.Use;
-import io.balsa.raft.port.MemoryShare;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryBudget.Use;
+import io.balsa.raft.internal.port.MemoryShare;
 
 /**
  * What the HTTP port may use of a node's memory budget. Responses and events have separate allowances, so that neither starves the other.

@@ -1,7 +1,7 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.pools.ThreadShortage;
-import io.balsa.raft.port.CopyCheck;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
+import io.balsa.raft.internal.port.CopyCheck;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.port.SystemClock;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;

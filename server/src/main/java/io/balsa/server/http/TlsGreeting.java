@@ -1,6 +1,6 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.tls.TlsContext;
+import io.balsa.raft.internal.network.tls.TlsContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,7 +1,7 @@
 package io.balsa.server.http;
 
-import io.balsa.raft.pools.ThreadShortage;
-import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
+import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
 import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.node.NodeUser;

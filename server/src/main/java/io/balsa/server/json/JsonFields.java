@@ -1,6 +1,6 @@
 package io.balsa.server.json;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

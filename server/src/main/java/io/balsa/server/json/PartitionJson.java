@@ -1,7 +1,7 @@
 package io.balsa.server.json;
 
-import io.balsa.lock.partition.GroupChanges.Change;
-import io.balsa.lock.partition.GroupReport;
+import io.balsa.lock.internal.partition.GroupChanges.Change;
+import io.balsa.lock.internal.partition.GroupReport;
 import java.time.Duration;
 import java.util.Map;
 

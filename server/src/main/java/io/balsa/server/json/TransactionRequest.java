@@ -1,6 +1,6 @@
 package io.balsa.server.json;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.transaction.Action;

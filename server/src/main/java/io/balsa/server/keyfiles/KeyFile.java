@@ -7,7 +7,7 @@ import io.balsa.server.TextFiles;
 import io.balsa.server.json.JsonFields;
 import io.balsa.server.json.JsonReader;
 import io.balsa.server.json.JsonWriter;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.balsa.server.keyfiles;
 
 import io.balsa.server.keyfiles.KeyFile.Syntax;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.io.StringReader;

@@ -2,7 +2,7 @@ package io.balsa.server.node;
 
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.logging.FallibleTask;
+import io.balsa.raft.internal.base.logging.FallibleTask;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.function.BooleanSupplier;

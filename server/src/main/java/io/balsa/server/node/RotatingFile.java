@@ -1,7 +1,7 @@
 package io.balsa.server.node;
 
-import io.balsa.raft.files.PlatformFiles;
-import io.balsa.raft.storage.files.PrivateFiles;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
+import io.balsa.raft.internal.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

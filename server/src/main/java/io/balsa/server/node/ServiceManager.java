@@ -1,6 +1,6 @@
 package io.balsa.server.node;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 

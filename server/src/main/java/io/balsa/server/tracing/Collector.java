@@ -1,7 +1,7 @@
 package io.balsa.server.tracing;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Redacted;
 import io.balsa.server.config.TracingConfig;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.Attributes;

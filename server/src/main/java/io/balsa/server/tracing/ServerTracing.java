@@ -1,7 +1,7 @@
 package io.balsa.server.tracing;
 
-import io.balsa.raft.logging.FallibleTask;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.FallibleTask;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.statemachine.tracing.NodeTracing;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.balsa.server.tracing;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.base.logging.Redacted;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;

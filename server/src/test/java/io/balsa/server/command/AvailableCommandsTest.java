@@ -6,7 +6,7 @@ import io.balsa.cap.CapStart;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.BalsaShell;
 import io.balsa.server.support.Transcript;
 import io.balsa.statemachine.node.CoordinationNode;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapOptions;
 import io.balsa.cap.CapStart;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;

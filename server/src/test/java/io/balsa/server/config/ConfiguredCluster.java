@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.cap.CapStrategy;
 import io.balsa.cap.ResourceKind;
 import io.balsa.cap.gossip.core.MergeStrategy;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.testrules.TestTimeouts;

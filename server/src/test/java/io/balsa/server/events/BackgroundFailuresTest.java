@@ -3,8 +3,8 @@ package io.balsa.server.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;

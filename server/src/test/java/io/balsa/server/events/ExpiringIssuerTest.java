@@ -3,7 +3,7 @@ package io.balsa.server.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.tls.CertificateAuthority;
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;

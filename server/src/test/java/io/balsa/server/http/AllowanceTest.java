@@ -2,8 +2,8 @@ package io.balsa.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.MemoryShare;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -2,7 +2,7 @@ package io.balsa.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.RawConnection;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.MemoryBudget.Use;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryBudget.Use;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
 import io.balsa.testrules.TestTimeouts;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.MemoryShare;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryShare;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Transcript;
 import io.balsa.testrules.TestTimeouts;

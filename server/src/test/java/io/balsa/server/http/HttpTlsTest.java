@@ -3,9 +3,9 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.tls.CertificateAuthority;
+import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.config.LoggingConfig;
 import io.balsa.server.config.MonitoringConfig;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRefusedException;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;

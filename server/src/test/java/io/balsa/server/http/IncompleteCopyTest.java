@@ -3,7 +3,7 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.port.MemoryBudget.Use;
+import io.balsa.raft.internal.port.MemoryBudget.Use;
 import io.balsa.server.ExitCode;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;

@@ -3,7 +3,7 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;

@@ -3,8 +3,8 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRefusedException;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.raft.port.Credentials;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.node.NodeUser;

@@ -4,9 +4,9 @@ import static io.balsa.server.limits.RequestLimits.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.transaction.saga.Saga;

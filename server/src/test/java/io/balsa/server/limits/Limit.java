@@ -1,7 +1,7 @@
 package io.balsa.server.limits;
 
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.balsa.server.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.server.support.Repository;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.support.JarCluster;
 import io.balsa.statemachine.session.LockGrant;

@@ -7,7 +7,7 @@ import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockRequest;

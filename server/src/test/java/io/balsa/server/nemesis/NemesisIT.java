@@ -15,7 +15,7 @@ import io.balsa.simulation.history.LockModel;
 import io.balsa.simulation.history.Model;
 import io.balsa.simulation.history.Operation;
 import io.balsa.simulation.history.Verdict;
-import io.balsa.statemachine.proto.KeyState;
+import io.balsa.statemachine.internal.proto.KeyState;
 import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -12,8 +12,8 @@ import io.balsa.cap.CapStart;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.config.ServerConfig;
@@ -260,7 +260,7 @@ class EditedListTest {
 
     /** The warnings about lists of nodes. */
     private static List<String> warningsWhile(Action action) throws Exception {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft.node");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
         ListAppender<ILoggingEvent> appender = new ListAppender<>();
         appender.setContext(logger.getLoggerContext());
         appender.start();
@@ -271,7 +271,8 @@ class EditedListTest {
             logger.detachAppender(appender);
         }
         return appender.list.stream()
-                .filter(event -> event.getLevel() == Level.WARN)
+                .filter(event ->
+                        event.getLevel() == Level.WARN && event.getLoggerName().contains(".node."))
                 .map(ILoggingEvent::getFormattedMessage)
                 .toList();
     }

@@ -1,6 +1,6 @@
 package io.balsa.server.node;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;

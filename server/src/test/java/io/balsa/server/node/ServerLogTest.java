@@ -9,7 +9,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.LogSetup;
 import io.balsa.server.config.LogTopic;
@@ -83,7 +83,8 @@ class ServerLogTest {
     void ofTopicsThatAreNotListedOnlyWarningsAreLogged() {
         set(of(Map.of(LogTopic.RAFT, Optional.empty(), LogTopic.NETWORK, Optional.of("debug"))));
         assertThat(levelOf("io.balsa.raft.node.RaftNode")).isEqualTo(Level.INFO);
-        assertThat(levelOf("io.balsa.raft.network.connection.Listener")).isEqualTo(Level.DEBUG);
+        assertThat(levelOf("io.balsa.raft.internal.network.connection.Listener"))
+                .isEqualTo(Level.DEBUG);
         assertThat(levelOf("io.balsa.discovery.Pool")).isEqualTo(Level.WARN);
         assertThat(levelOf("another.library")).isEqualTo(Level.INFO);
     }
@@ -91,8 +92,9 @@ class ServerLogTest {
     @Test
     void withLevelsAloneTheOtherTopicsKeepTheirs() {
         set(of(Map.of(LogTopic.NETWORK, Optional.of("debug"), LogTopic.STORAGE, Optional.of("error"))));
-        assertThat(levelOf("io.balsa.raft.network.connection.Listener")).isEqualTo(Level.DEBUG);
-        assertThat(levelOf("io.balsa.raft.storage.log.LogRecovery")).isEqualTo(Level.ERROR);
+        assertThat(levelOf("io.balsa.raft.internal.network.connection.Listener"))
+                .isEqualTo(Level.DEBUG);
+        assertThat(levelOf("io.balsa.raft.internal.storage.log.LogRecovery")).isEqualTo(Level.ERROR);
         assertThat(levelOf("io.balsa.discovery.Pool")).isEqualTo(Level.INFO);
     }
 

@@ -3,7 +3,7 @@ package io.balsa.server.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.balsa.raft.tls.TlsContext;
+import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Host;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftGroupClient;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;

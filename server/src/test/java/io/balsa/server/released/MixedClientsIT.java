@@ -31,8 +31,8 @@ class MixedClientsIT {
     private static final String NEXT_LEADER =
             """
             import io.balsa.raft.core.NodeId;
-            import io.balsa.raft.health.NextLeader;
-            import io.balsa.raft.network.client.*;
+            import io.balsa.raft.internal.health.NextLeader;
+            import io.balsa.raft.internal.network.client.*;
             import io.balsa.raft.port.*;
             import java.util.Optional;
             public class AskForLeader {

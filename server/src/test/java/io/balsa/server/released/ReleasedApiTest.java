@@ -12,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 class ReleasedApiTest {
     private static final String FIXTURES = "server/src/test/resources/released/" + ReleasedServer.COMMIT + "/";
+    private static final Pattern BALSA_TYPE = Pattern.compile("L(io/balsa/[a-z/]+/([\\w$]+));");
 
     @Test
     void theApiDiffersOnlyByTheListedBreaks() {
@@ -36,22 +40,27 @@ class ReleasedApiTest {
 
     /** Returns the types and members that this build lacks, and the obligations that it adds. */
     private static List<String> breaks(List<String> released) {
+        Set<String> supported = Set.copyOf(released);
         List<String> breaks = new ArrayList<>();
         String type = "";
         Optional<Set<String>> members = Optional.empty();
         for (String line : released) {
-            String member = line.strip();
+            String member = withoutInternalPackages(line.strip(), supported);
             if (!line.startsWith(" ")) {
                 type = line;
                 if (ApiListing.isPublic(type)) {
-                    members = Optional.of(membersOf(type));
-                    TypeObligations.of(type).forEach(obligation -> breaks.add(line + " " + obligation));
+                    members = Optional.of(membersOf(type).stream()
+                            .map(present -> withoutInternalPackages(present, supported))
+                            .collect(Collectors.toSet()));
+                    TypeObligations.of(type)
+                            .forEach(obligation ->
+                                    breaks.add(line + " " + withoutInternalPackages(obligation, supported)));
                 } else {
                     members = Optional.empty();
                     breaks.add(type);
                 }
             } else if (TypeObligations.isOne(member)) {
-                breaks.remove(type + line);
+                breaks.remove(type + " " + member);
             } else if (members.isPresent()
                     && !members.get().contains(member)
                     && !members.get().contains(member.replace(ApiListing.PROTECTED, ""))) {
@@ -59,6 +68,23 @@ class ReleasedApiTest {
             }
         }
         return breaks;
+    }
+
+    /** Internal types may move, so a signature is compared by their simple names. */
+    private static String withoutInternalPackages(String member, Set<String> supported) {
+        return BALSA_TYPE
+                .matcher(member)
+                .replaceAll(type -> Matcher.quoteReplacement(
+                        supported.contains(type.group(1).replace('/', '.'))
+                                ? type.group()
+                                : "L" + type.group(2) + ";"));
+    }
+
+    @Test
+    void onlyInternalTypesMayMove() {
+        String member = "send(Lio/balsa/raft/core/NodeId;Lio/balsa/raft/core/Message$Vote;)V";
+        assertThat(withoutInternalPackages(member, Set.of("io.balsa.raft.core.NodeId")))
+                .isEqualTo("send(Lio/balsa/raft/core/NodeId;LMessage$Vote;)V");
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.balsa.server.released;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.Closeable;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;

@@ -2,7 +2,7 @@ package io.balsa.server.released;
 
 import static java.util.Map.entry;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftGroup;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.Verification;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;

@@ -8,11 +8,11 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.statemachine.session.KeyRange;

@@ -3,7 +3,7 @@ package io.balsa.server.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.json.JsonWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

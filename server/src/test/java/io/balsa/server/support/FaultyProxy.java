@@ -1,6 +1,6 @@
 package io.balsa.server.support;
 
-import io.balsa.raft.proto.Hello;
+import io.balsa.raft.internal.network.proto.Hello;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;

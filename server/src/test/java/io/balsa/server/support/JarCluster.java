@@ -2,7 +2,7 @@ package io.balsa.server.support;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.balsa.server.support;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,17 +3,17 @@ package io.balsa.server.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.raft.internal.network.client.NettyRaftService;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.network.client.NettyRaftService;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.proto.Answer;
-import io.balsa.statemachine.proto.GetKey;
-import io.balsa.statemachine.proto.KeyState;
-import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.internal.proto.Answer;
+import io.balsa.statemachine.internal.proto.GetKey;
+import io.balsa.statemachine.internal.proto.KeyState;
+import io.balsa.statemachine.internal.proto.Query;
 import java.util.Optional;
 
 /** The state of one node, as the node itself knows it. */

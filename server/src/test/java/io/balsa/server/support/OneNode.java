@@ -1,6 +1,6 @@
 package io.balsa.server.support;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 
 /** A node that is a cluster alone, and keeps its data in memory. */

@@ -2,7 +2,7 @@ package io.balsa.server.support;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Path;
 import java.util.ArrayList;

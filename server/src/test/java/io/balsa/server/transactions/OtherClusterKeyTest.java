@@ -3,8 +3,8 @@ package io.balsa.server.transactions;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.internal.network.tls.ClusterKey;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;

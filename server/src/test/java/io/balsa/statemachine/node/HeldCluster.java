@@ -1,15 +1,15 @@
 package io.balsa.statemachine.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.core.Message;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.ForwardingTransport;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.ForwardingTransport;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.port.Transport;
-import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.access;
 
-import io.balsa.raft.files.PlatformFiles;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.storage.files.PrivateFiles;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
+import io.balsa.raft.internal.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.balsa.statemachine.access;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.port.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

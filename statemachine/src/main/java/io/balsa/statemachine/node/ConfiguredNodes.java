@@ -1,8 +1,14 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.members.SettingNames;
+import io.balsa.raft.internal.members.SettingNames;
 
-/** Builders whose nodes name the keys of a configuration file in their messages. Internal: for the server and the Spring Boot starter. */
+/**
+ * Builders whose nodes name the keys of a configuration file in their messages. For the server and the Spring Boot
+ * starter.
+ *
+ * @hidden It stays in this package for access to the node's package-private settings.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class ConfiguredNodes {
     private ConfiguredNodes() {}
 

@@ -1,11 +1,11 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.raft.verify.Verifier;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.KeepAlive;
+import io.balsa.raft.internal.group.verify.Verifier;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.KeepAlive;
 import java.util.concurrent.CompletableFuture;
 
 /** The markers of verifications: keep-alives of a session that can't exist, in the first format, which every version rejects alike. */

@@ -1,29 +1,29 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.CutTransport;
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.assembly.HeapBounds;
-import io.balsa.raft.assembly.NodeMemory;
-import io.balsa.raft.assembly.NodeSettings;
-import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.HeapBounds;
+import io.balsa.raft.internal.assembly.NodeMemory;
+import io.balsa.raft.internal.assembly.NodeSettings;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.local.CutTransport;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.Leadership;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.node.RoleListener;
-import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
-import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.EncryptionKeys;
@@ -256,7 +256,7 @@ public final class CoordinationNode implements AutoCloseable {
     /**
      * The user whose requests another port of this process takes.
      *
-     * @return fails with {@link io.balsa.raft.port.ClientRefusedException} if the credentials are wrong
+     * @return fails with {@link io.balsa.raft.internal.port.ClientRefusedException} if the credentials are wrong
      */
     public CompletableFuture<NodeUser> user(ClientIdentity client) {
         Objects.requireNonNull(client, "client");
@@ -454,7 +454,7 @@ public final class CoordinationNode implements AutoCloseable {
 
         /**
          * Changes what serves clients and sessions: for parts of Balsa that refuse or delay some of their requests, or that answer requests
-         * of their own as a {@link PartsService}.
+         * of their own as a {@code PartsService}.
          */
         public Builder clientService(UnaryOperator<RaftService> change) {
             this.clientService = Objects.requireNonNull(change, "change");

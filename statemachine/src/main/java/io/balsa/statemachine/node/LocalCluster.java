@@ -1,14 +1,14 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.LocalNodes;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.local.LocalNodes;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.statemachine.FormatVersions;
-import io.balsa.statemachine.proto.CloseSession;
-import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.internal.proto.CloseSession;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  * A cluster in this JVM for tests, demonstrations and measurements. Its nodes {@code n1}, {@code n2}, … are connected over
  * the loopback interface and keep their data in memory, also while they are stopped. All threads are daemons, so the process
  * ends when {@code main} returns. Thread-safe.
+ *
+ * @hidden It stays in this package for access to the node's package-private settings.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class LocalCluster extends LocalNodes<CoordinationNode> {
     private final UnaryOperator<CoordinationNode.Builder> options;
     /** Whether the nodes tell of sessions and locks, which takes time. */

@@ -1,14 +1,14 @@
 package io.balsa.statemachine.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.FormatVersions;
-import io.balsa.statemachine.proto.Answer;
-import io.balsa.statemachine.proto.ListLocks;
-import io.balsa.statemachine.proto.LockState;
-import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.internal.proto.Answer;
+import io.balsa.statemachine.internal.proto.ListLocks;
+import io.balsa.statemachine.internal.proto.LockState;
+import io.balsa.statemachine.internal.proto.Query;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.port.MemoryUse;
-import io.balsa.statemachine.HeapUse;
+import io.balsa.statemachine.internal.state.HeapUse;
 import java.util.List;
 
 /** Describes the memory of a node for its status and its metrics. */

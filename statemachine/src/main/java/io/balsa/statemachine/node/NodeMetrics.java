@@ -1,8 +1,8 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.metrics.RaftMeters;
+import io.balsa.raft.internal.group.metrics.RaftMeters;
+import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.port.ConnectionCounts;
-import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateSize;

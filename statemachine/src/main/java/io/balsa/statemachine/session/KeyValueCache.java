@@ -1,12 +1,12 @@
 package io.balsa.statemachine.session;
 
-import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
-import io.balsa.statemachine.client.wire.Failures;
-import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.statemachine.internal.client.wire.Failures;
+import io.balsa.statemachine.internal.client.wire.Wire;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.session;
 
-import io.balsa.statemachine.client.wire.InstanceTags;
+import io.balsa.statemachine.internal.client.wire.InstanceTags;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

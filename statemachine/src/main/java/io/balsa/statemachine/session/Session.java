@@ -1,11 +1,11 @@
 package io.balsa.statemachine.session;
 
-import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
-import io.balsa.statemachine.client.ClientSession;
-import io.balsa.statemachine.client.SessionConnector;
-import io.balsa.statemachine.client.engine.SessionThreads;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.statemachine.internal.client.ClientSession;
+import io.balsa.statemachine.internal.client.SessionConnector;
+import io.balsa.statemachine.internal.client.engine.SessionThreads;
 import io.balsa.statemachine.transaction.TransactionClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -210,8 +210,8 @@ public interface Session extends TransactionClient, AutoCloseable {
     }
 
     /**
-     * The clock by which this session and its locks end, and timers that go by it, for libraries and for {@link LockGrant#remaining(io.balsa.raft.port.Clock)}. It is
-     * the clock of this process, except in some tests.
+     * The clock by which this session and its locks end, and timers that go by it, for libraries and for {@link
+     * LockGrant#remaining(io.balsa.raft.internal.port.Clock)}. It is the clock of this process, except in some tests.
      */
     default ClientMachine machine() {
         return ClientMachine.here();

@@ -1,7 +1,7 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.CallTracing;
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import java.util.Set;
  */
 public interface Users {
     /** The role that always exists. It allows everything. */
-    String ADMIN = io.balsa.statemachine.access.AccessRules.ADMIN;
+    String ADMIN = io.balsa.statemachine.internal.access.AccessRules.ADMIN;
 
     /**
      * A user.

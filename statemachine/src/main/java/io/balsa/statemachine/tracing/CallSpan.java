@@ -1,6 +1,6 @@
 package io.balsa.statemachine.tracing;
 
-import io.balsa.raft.client.CallTrace;
+import io.balsa.raft.internal.client.CallTrace;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;

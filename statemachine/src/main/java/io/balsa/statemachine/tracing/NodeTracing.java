@@ -1,10 +1,10 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.QueuingPool;
-import io.balsa.raft.port.DaemonThreads;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.pools.QueuingPool;
+import io.balsa.raft.internal.port.DaemonThreads;
+import io.balsa.raft.internal.port.RaftService;
 import io.opentelemetry.api.OpenTelemetry;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.tracing;
 
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.statemachine.access.Demand;
-import io.balsa.statemachine.access.Demands;
+import io.balsa.statemachine.internal.access.Demands;
 
 /**
  * What a request is about, without its values.

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.tracing;
 
-import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.internal.port.RequestTrace;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.CommandTrace;
-import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.internal.port.CommandTrace;
+import io.balsa.raft.internal.port.RequestTrace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.tracing;
 
-import io.balsa.raft.client.CallTrace;
 import io.balsa.raft.client.CallTracing;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.client.CallTrace;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;

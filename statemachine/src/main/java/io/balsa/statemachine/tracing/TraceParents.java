@@ -1,6 +1,6 @@
 package io.balsa.statemachine.tracing;
 
-import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.internal.port.RequestTrace;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanId;
 import io.opentelemetry.api.trace.TraceFlags;

@@ -1,12 +1,12 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.RequestTrace;
 import io.balsa.raft.node.FailureCounts;
-import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.raft.port.RequestTrace;
 import io.balsa.raft.port.Responses;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.ReplicatedState;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.SessionOptions;

@@ -2,15 +2,15 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RequestTrace;
+import io.balsa.raft.internal.port.Watcher;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.port.RequestTrace;
-import io.balsa.raft.port.Watcher;
-import io.balsa.statemachine.FormatVersions;
-import io.balsa.statemachine.proto.Query;
-import io.balsa.statemachine.proto.WatchKey;
+import io.balsa.statemachine.internal.proto.Query;
+import io.balsa.statemachine.internal.proto.WatchKey;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.testrules.TestTimeouts;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.proto.LockState;
-import io.balsa.statemachine.proto.LockWaiter;
+import io.balsa.statemachine.internal.proto.LockState;
+import io.balsa.statemachine.internal.proto.LockWaiter;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
-import io.balsa.statemachine.access.AccessRules;
-import io.balsa.statemachine.access.UserRights;
-import io.balsa.statemachine.proto.PasswordHash;
-import io.balsa.statemachine.proto.User;
+import io.balsa.statemachine.internal.access.AccessRules;
+import io.balsa.statemachine.internal.access.UserRights;
+import io.balsa.statemachine.internal.proto.PasswordHash;
+import io.balsa.statemachine.internal.proto.User;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

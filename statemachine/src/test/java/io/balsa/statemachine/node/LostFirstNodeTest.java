@@ -3,10 +3,10 @@ package io.balsa.statemachine.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;

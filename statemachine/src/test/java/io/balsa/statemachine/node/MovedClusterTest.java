@@ -2,12 +2,12 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;

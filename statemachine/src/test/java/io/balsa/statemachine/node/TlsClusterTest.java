@@ -2,8 +2,8 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.access.Demand;

@@ -3,9 +3,9 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.statemachine.proto.Answer;
-import io.balsa.statemachine.proto.KeyState;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.statemachine.internal.proto.Answer;
+import io.balsa.statemachine.internal.proto.KeyState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;

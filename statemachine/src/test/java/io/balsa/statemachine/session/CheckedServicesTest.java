@@ -3,7 +3,7 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.internal.client.ClientSession;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;

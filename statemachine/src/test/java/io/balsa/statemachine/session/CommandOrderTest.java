@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.StateFullException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.client.engine.BlockingCall;
-import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.internal.client.engine.BlockingCall;
+import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.transaction.LockedException;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.StateLimit;
-import io.balsa.statemachine.client.engine.Holders;
+import io.balsa.statemachine.internal.client.engine.Holders;
+import io.balsa.statemachine.internal.state.StateLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

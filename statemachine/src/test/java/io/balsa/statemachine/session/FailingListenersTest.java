@@ -2,7 +2,7 @@ package io.balsa.statemachine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.internal.client.ClientSession;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.engine.Dispatcher;
-import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.internal.client.engine.Dispatcher;
+import io.balsa.raft.internal.client.engine.Loop;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.balsa.statemachine.session;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.Error;
-import io.balsa.statemachine.proto.Result;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.Error;
+import io.balsa.statemachine.internal.proto.Result;
 import java.io.UncheckedIOException;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

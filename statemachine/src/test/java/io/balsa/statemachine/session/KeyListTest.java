@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.internal.proto.Query;
 import io.balsa.testrules.TestTimeouts;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.FormatVersions;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.Put;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.Put;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.internal.proto.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

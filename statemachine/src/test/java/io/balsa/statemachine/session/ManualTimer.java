@@ -1,8 +1,8 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.engine.Dispatcher;
-import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.internal.client.engine.Dispatcher;
+import io.balsa.raft.internal.client.engine.Loop;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.internal.client.ClientSession;
 import io.balsa.statemachine.node.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.internal.client.ClientSession;
+import io.balsa.statemachine.internal.proto.Answer;
+import io.balsa.statemachine.internal.proto.WatchServices;
 import io.balsa.statemachine.node.TestCluster;
-import io.balsa.statemachine.proto.Answer;
-import io.balsa.statemachine.proto.WatchServices;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;

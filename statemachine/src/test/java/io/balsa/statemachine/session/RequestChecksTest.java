@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.client.ClientSession;
-import io.balsa.statemachine.proto.Result;
-import io.balsa.statemachine.proto.SessionOpened;
+import io.balsa.statemachine.internal.client.ClientSession;
+import io.balsa.statemachine.internal.proto.Result;
+import io.balsa.statemachine.internal.proto.SessionOpened;
 import io.balsa.statemachine.transaction.Action;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

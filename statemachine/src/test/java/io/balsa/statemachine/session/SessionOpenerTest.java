@@ -3,10 +3,10 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.statemachine.client.ClientSession;
-import io.balsa.statemachine.proto.Result;
-import io.balsa.statemachine.proto.SessionOpened;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.statemachine.internal.client.ClientSession;
+import io.balsa.statemachine.internal.proto.Result;
+import io.balsa.statemachine.internal.proto.SessionOpened;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.client.ClientSession;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.internal.client.ClientSession;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.Query;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.statemachine.client.features.ThrottledHealth;
+import io.balsa.statemachine.internal.client.features.ThrottledHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.RaftService;
-import io.balsa.statemachine.FormatVersions;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;

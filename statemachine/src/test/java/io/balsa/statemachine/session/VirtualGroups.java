@@ -1,10 +1,10 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class VirtualGroups {
 
     private static boolean isKeepAlive(ClientRequest.Propose propose) {
         try {
-            return io.balsa.statemachine.proto.Command.parseFrom(propose.command())
+            return io.balsa.statemachine.internal.proto.Command.parseFrom(propose.command())
                     .hasKeepAlive();
         } catch (com.google.protobuf.InvalidProtocolBufferException e) {
             throw new java.io.UncheckedIOException(e);

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.session;
 
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.Timer;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;

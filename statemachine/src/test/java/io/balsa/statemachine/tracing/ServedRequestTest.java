@@ -3,7 +3,7 @@ package io.balsa.statemachine.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.RequestTrace;
+import io.balsa.raft.internal.port.RequestTrace;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

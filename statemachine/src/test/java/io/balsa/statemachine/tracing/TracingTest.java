@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.raft.port.RequestTrace;
-import io.balsa.statemachine.access.Demands;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.RequestTrace;
+import io.balsa.statemachine.internal.access.Demands;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.node.NodeMetrics;

@@ -1,8 +1,8 @@
 package io.balsa.transaction.groups;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.transaction.LockedException;
 import io.balsa.statemachine.transaction.OtherGroupException;

@@ -1,11 +1,11 @@
 package io.balsa.transaction.groups;
 
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.client.engine.DenialWarning;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.engine.DenialWarning;
 import io.balsa.statemachine.transaction.TransactionClient;
 import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;

@@ -1,12 +1,12 @@
 package io.balsa.transaction.groups;
 
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.Backoff;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Action;

@@ -1,7 +1,7 @@
 package io.balsa.transaction.groups;
 
 import io.balsa.raft.core.Role;
-import io.balsa.raft.logging.FallibleTask;
+import io.balsa.raft.internal.base.logging.FallibleTask;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.node.CoordinationNode;

@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.transaction.proto.SagaRecord;
-import io.balsa.transaction.proto.SagaStep;
+import io.balsa.transaction.internal.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

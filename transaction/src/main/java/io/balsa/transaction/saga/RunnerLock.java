@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.raft.client.engine.DenialWarning;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.engine.DenialWarning;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockRequest;

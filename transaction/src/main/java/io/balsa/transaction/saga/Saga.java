@@ -1,8 +1,8 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.statemachine.StateLimit;
-import io.balsa.transaction.proto.SagaRecord;
-import io.balsa.transaction.proto.SagaStep;
+import io.balsa.statemachine.internal.state.StateLimit;
+import io.balsa.transaction.internal.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaStep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
 import io.balsa.statemachine.session.UnicodeText;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.StateClient;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import io.balsa.transaction.saga.SagaStore.Stored;
 import java.util.Comparator;
 import java.util.List;

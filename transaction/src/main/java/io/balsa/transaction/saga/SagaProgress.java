@@ -1,9 +1,9 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.transaction.proto.SagaRecord;
-import io.balsa.transaction.proto.SagaRecord.State;
-import io.balsa.transaction.proto.SagaRecordOrBuilder;
-import io.balsa.transaction.proto.SagaStep;
+import io.balsa.transaction.internal.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord.State;
+import io.balsa.transaction.internal.proto.SagaRecordOrBuilder;
+import io.balsa.transaction.internal.proto.SagaStep;
 import java.util.Map;
 import java.util.Optional;
 

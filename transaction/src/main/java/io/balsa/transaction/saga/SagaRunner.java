@@ -2,15 +2,15 @@ package io.balsa.transaction.saga;
 
 import static io.balsa.statemachine.transaction.Transactions.lock;
 
-import io.balsa.raft.client.ClientMachine;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import io.balsa.transaction.saga.SagaProgress.Failure;
 import io.balsa.transaction.saga.SagaProgress.Task;
 import io.balsa.transaction.saga.SagaStore.Stored;

@@ -1,6 +1,6 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 import static io.balsa.statemachine.transaction.Transactions.put;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyInfo;
@@ -20,7 +20,7 @@ import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.TransactionClient;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.raft.client.ClientMachine;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.port.SystemClock;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 

@@ -2,15 +2,15 @@ package io.balsa.transaction.saga;
 
 import static io.balsa.statemachine.transaction.Transactions.lock;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.ClientMachine;
-import io.balsa.raft.pools.QueuingPool;
-import io.balsa.raft.pools.RetryingExecutor;
-import io.balsa.raft.port.DaemonThreads;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.platform.pools.QueuingPool;
+import io.balsa.raft.internal.platform.pools.RetryingExecutor;
+import io.balsa.raft.internal.port.DaemonThreads;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import io.balsa.transaction.saga.SagaStore.Stored;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

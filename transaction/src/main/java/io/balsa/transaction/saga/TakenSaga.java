@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
 import io.balsa.statemachine.session.LockGrant;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import io.balsa.transaction.saga.SagaStore.Stored;
 import java.util.Optional;
 import java.util.function.Function;

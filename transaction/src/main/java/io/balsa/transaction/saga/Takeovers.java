@@ -2,9 +2,9 @@ package io.balsa.transaction.saga;
 
 import static io.balsa.statemachine.transaction.Transactions.lock;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.statemachine.session.Locks;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import io.balsa.transaction.saga.SagaStore.Stored;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.balsa.transaction.saga;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.VirtualGroups;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
-import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;

@@ -13,7 +13,7 @@ import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.Transactions;
 import io.balsa.testrules.TestTimeouts;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.balsa.transaction.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.transaction.proto.SagaRecord;
-import io.balsa.transaction.proto.SagaRecord.State;
-import io.balsa.transaction.proto.SagaStep;
+import io.balsa.transaction.internal.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord.State;
+import io.balsa.transaction.internal.proto.SagaStep;
 import io.balsa.transaction.saga.SagaProgress.Failure;
 import io.balsa.transaction.saga.SagaProgress.Task;
 import java.util.ArrayList;

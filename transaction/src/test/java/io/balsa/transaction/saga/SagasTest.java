@@ -9,7 +9,7 @@ import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestTimeouts;
-import io.balsa.transaction.proto.SagaRecord;
+import io.balsa.transaction.internal.proto.SagaRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;

@@ -17,40 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JarsIT {
     private static final int MAX_JARS = 14;
 
-    /** Only their own module uses them. */
-    private static final Set<String> INTERNAL_PACKAGES = Set.of(
-            "io.balsa.lock.partition",
-            "io.balsa.raft.backup",
-            "io.balsa.raft.catalog",
-            "io.balsa.raft.hosted",
-            "io.balsa.raft.network",
-            "io.balsa.raft.node.durability",
-            "io.balsa.raft.node.gate",
-            "io.balsa.raft.node.handoff",
-            "io.balsa.raft.node.membership",
-            "io.balsa.raft.node.transfer",
-            "io.balsa.raft.placement",
-            "io.balsa.raft.reads",
-            "io.balsa.raft.spill",
-            "io.balsa.raft.storage.log",
-            "io.balsa.raft.workers",
-            "io.balsa.statemachine.client",
-            "io.balsa.statemachine.client.features",
-            "io.balsa.statemachine.client.parked",
-            "io.balsa.statemachine.client.wire",
-            "io.balsa.statemachine.operation",
-            "io.balsa.statemachine.state.collections",
-            "io.balsa.statemachine.state.counters",
-            "io.balsa.statemachine.state.keys",
-            "io.balsa.statemachine.state.locks",
-            "io.balsa.statemachine.state.services",
-            "io.balsa.statemachine.state.sessions",
-            "io.balsa.statemachine.state.tables",
-            "io.balsa.statemachine.state.time",
-            "io.balsa.statemachine.state.transactions",
-            "io.balsa.statemachine.state.twophase",
-            "io.balsa.statemachine.state.users");
-
     @Test
     void theyAreFew() throws IOException {
         assertThat(Libraries.OWN.jars()).hasSizeLessThanOrEqualTo(MAX_JARS);
@@ -58,19 +24,21 @@ class JarsIT {
 
     /** A package that is missing in {@code src/main/module/module-info.java} can't be used from a module. */
     @Test
-    void balsasModulesExportAllButTheirInternalPackages() throws IOException {
+    void balsasModulesExportToApplicationsAllButTheirInternalPackages() throws IOException {
         Set<String> names = new TreeSet<>();
         for (Path jar : Libraries.OWN.jars()) {
             if (jar.getFileName().toString().startsWith("balsa-")) {
                 ModuleDescriptor module =
                         ModuleFinder.of(jar).findAll().iterator().next().descriptor();
                 names.add(module.name());
-                Set<String> hidden = new TreeSet<>(module.packages());
-                module.exports().forEach(exported -> hidden.remove(exported.source()));
-                assertThat(hidden)
-                        .as("packages that %s exports to no other module", module.name())
-                        .containsExactlyInAnyOrderElementsOf(INTERNAL_PACKAGES.stream()
-                                .filter(name -> name.startsWith(module.name() + "."))
+                // Applications use the backends through the modules of locks and discovery.
+                boolean hasApi = !module.name().equals("io.balsa.backends");
+                assertThat(module.exports().stream()
+                                .filter(exported -> !exported.isQualified())
+                                .map(ModuleDescriptor.Exports::source))
+                        .as("packages that %s exports to all", module.name())
+                        .containsExactlyInAnyOrderElementsOf(module.packages().stream()
+                                .filter(name -> hasApi && !name.contains(".internal"))
                                 .toList());
             }
         }

@@ -2,7 +2,7 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.ConfigurationChangedEvent;
 import io.balsa.spring.CurrentLock;

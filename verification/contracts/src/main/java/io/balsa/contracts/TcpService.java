@@ -1,6 +1,6 @@
 package io.balsa.contracts;
 
-import io.balsa.statemachine.node.CuttableLine;
+import io.balsa.statemachine.internal.node.CuttableLine;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiFunction;

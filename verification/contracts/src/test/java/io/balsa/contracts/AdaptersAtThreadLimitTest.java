@@ -21,7 +21,7 @@ import io.balsa.lock.redis.RedisLock;
 import io.balsa.lock.redis.RedisLockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;
 import io.balsa.lock.zookeeper.ZooKeeperLockOptions;
-import io.balsa.statemachine.node.CuttableLine;
+import io.balsa.statemachine.internal.node.CuttableLine;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.AtThreadLimit;
 import io.balsa.testrules.TestTimeouts;

@@ -85,7 +85,8 @@ final class JazzerProcess {
                 // Without libFuzzer's own encoding, so that an input can be written into a file.
                 "--mutator_framework=false",
                 "--instrumentation_includes=io.balsa.**",
-                "--instrumentation_excludes=io.balsa.fuzz.**:io.balsa.raft.proto.**:io.balsa.statemachine.proto.**",
+                "--instrumentation_excludes=io.balsa.fuzz.**"
+                        + ":io.balsa.raft.internal.network.proto.**:io.balsa.statemachine.internal.proto.**",
                 "--custom_hook_includes=io.balsa.**",
                 "--reproducer_path=" + directory,
                 "-artifact_prefix=" + directory + "/",

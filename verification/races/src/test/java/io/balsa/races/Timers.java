@@ -1,6 +1,6 @@
 package io.balsa.races;
 
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.Timer;
 import java.util.concurrent.Executor;
 
 /** A timer whose clock stands still, and whose tasks may run at any time, even if they were cancelled. */

@@ -2,11 +2,11 @@ package io.balsa.raft;
 
 import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
-import io.balsa.raft.health.ValidatorProbe;
+import io.balsa.raft.internal.group.workers.StateSlot;
+import io.balsa.raft.internal.health.ValidatorProbe;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.workers.StateSlot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,6 +1,6 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.port.DaemonThreads;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;

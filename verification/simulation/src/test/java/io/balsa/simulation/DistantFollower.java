@@ -1,18 +1,18 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.core.Entries;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.memory.MemoryHardStateStorage;
-import io.balsa.raft.memory.MemoryLogStorage;
+import io.balsa.raft.internal.core.Entries;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.memory.MemoryHardStateStorage;
+import io.balsa.raft.internal.memory.MemoryLogStorage;
+import io.balsa.raft.internal.platform.threads.TaskRunner;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.threads.TaskRunner;
-import io.balsa.raft.threads.TaskSlot;
 import io.balsa.simulation.internal.machines.SimulatedClock;
 import io.balsa.simulation.internal.machines.VirtualDuty;
 import io.balsa.simulation.internal.world.Trace;

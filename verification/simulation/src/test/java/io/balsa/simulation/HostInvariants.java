@@ -1,10 +1,10 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.catalog.Incarnation;
-import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.hosts.catalog.Incarnation;
+import io.balsa.raft.internal.hosts.catalog.Roster;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.simulation.internal.world.World;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.hosts.catalog.Incarnation;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.simulation.internal.world.World;
 import java.util.HashMap;

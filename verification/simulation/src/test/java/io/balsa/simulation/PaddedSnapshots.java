@@ -1,8 +1,8 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.SnapshotStorage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

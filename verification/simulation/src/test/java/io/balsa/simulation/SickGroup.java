@@ -1,12 +1,12 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.Timer;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.storage.store.StoreDirectory;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.Trace;
 import io.balsa.simulation.internal.world.World;

@@ -1,12 +1,12 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.catalog.CatalogEntry;
-import io.balsa.raft.catalog.GroupDefinition;
-import io.balsa.raft.catalog.Incarnation;
-import io.balsa.raft.core.HardState;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.port.HardStateStorage;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.hosts.catalog.CatalogEntry;
+import io.balsa.raft.internal.hosts.catalog.GroupDefinition;
+import io.balsa.raft.internal.hosts.catalog.Incarnation;
+import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.SnapshotStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.balsa.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.internal.health.HealthVerdict;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.simulation.SickGroup.Product;

@@ -2,7 +2,7 @@ package io.balsa.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.placement.SimulatedMemberLists;
+import io.balsa.raft.internal.hosts.placement.SimulatedMemberLists;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.balsa.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.engine.GroupProposer;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.engine.GroupProposer;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.simulation.SickGroup.Product;
 import io.balsa.simulation.SickMember.Site;

@@ -1,8 +1,8 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.SickGroup.Product;

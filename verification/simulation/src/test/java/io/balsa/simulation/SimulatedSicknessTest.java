@@ -3,13 +3,13 @@ package io.balsa.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.engine.GroupProposer;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.engine.GroupProposer;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.SickGroup.Product;
 import io.balsa.simulation.SickMember.Site;

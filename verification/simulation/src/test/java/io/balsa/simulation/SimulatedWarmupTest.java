@@ -2,7 +2,7 @@ package io.balsa.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.health.Part;
+import io.balsa.raft.internal.health.Part;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.simulation.SickGroup.Product;
 import java.util.ArrayList;

@@ -43,7 +43,15 @@ class SimulationArchitectureTest {
 
     @ArchTest
     static final ArchRule THE_INTERNALS_ARE_LAYERED = layered(
-            "io.balsa.simulation.internal", ".world", ".machines", ".checkers", ".workloads", ".cluster", ".scenarios");
+            "io.balsa.simulation.internal",
+            ".history",
+            ".state",
+            ".world",
+            ".machines",
+            ".checkers",
+            ".workloads",
+            ".cluster",
+            ".scenarios");
 
     /** Releases keep the settings and the interfaces of workloads in one package with the entry points. */
     @ArchTest
@@ -69,8 +77,8 @@ class SimulationArchitectureTest {
     @ArchTest
     static final ArchRule HISTORIES_KNOW_NOTHING_OF_RAFT = classes()
             .that()
-            .resideInAPackage("io.balsa.simulation.history..")
+            .resideInAPackage("io.balsa.simulation..history")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "com.fasterxml.jackson.core..", "io.balsa.simulation.history..");
+            .resideInAnyPackage("java..", "com.fasterxml.jackson.core..", "io.balsa.simulation..history");
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.simulation.history.History;
 import io.balsa.simulation.history.Operation;
 import io.balsa.simulation.internal.workloads.CoordinationWorkload;
-import io.balsa.statemachine.proto.LockMode;
+import io.balsa.statemachine.internal.proto.LockMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

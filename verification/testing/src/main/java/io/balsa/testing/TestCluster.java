@@ -1,7 +1,7 @@
 package io.balsa.testing;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.raft.client.ClientMachines;
+import io.balsa.raft.internal.client.ClientMachines;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.Session;

@@ -1,9 +1,9 @@
 package io.balsa.testing;
 
-import io.balsa.raft.client.ClientMachine;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.memory.MovableClock;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.memory.MovableClock;
+import io.balsa.raft.internal.port.RaftService;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

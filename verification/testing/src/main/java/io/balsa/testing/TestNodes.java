@@ -1,8 +1,8 @@
 package io.balsa.testing;
 
-import io.balsa.raft.LocalNodes;
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.memory.MovableClock;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.local.LocalNodes;
+import io.balsa.raft.internal.memory.MovableClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.balsa.testing;
 
-import io.balsa.raft.LocalNodes;
-import io.balsa.raft.memory.MovableClock;
+import io.balsa.raft.internal.local.LocalNodes;
+import io.balsa.raft.internal.memory.MovableClock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.balsa.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.internal.client.ThreadTimer;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,6 @@
 package io.balsa.cap.gossip.core;
 
+import io.balsa.cap.internal.gossip.core.MapMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.balsa.cap.gossip.core;
 
-import io.balsa.cap.gossip.core.MapMessage.Bucket;
-import io.balsa.cap.gossip.core.MapMessage.Digest;
+import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapMessage.Bucket;
+import io.balsa.cap.internal.gossip.core.MapMessage.Digest;
 import io.balsa.raft.core.NodeId;
 import java.util.HashMap;
 import java.util.Map;

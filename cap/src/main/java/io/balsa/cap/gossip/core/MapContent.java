@@ -1,7 +1,8 @@
 package io.balsa.cap.gossip.core;
 
-import io.balsa.cap.gossip.core.MapMessage.Bucket;
-import io.balsa.cap.gossip.core.MapMessage.Item;
+import io.balsa.cap.internal.gossip.core.MapMessage.Bucket;
+import io.balsa.cap.internal.gossip.core.MapMessage.Item;
+import io.balsa.cap.internal.gossip.core.MembersClock;
 import io.balsa.raft.core.NodeId;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,10 @@
 package io.balsa.cap.gossip.core;
 
-import io.balsa.cap.gossip.core.MapMessage.Item;
-import io.balsa.cap.gossip.core.MapMessage.TooFar;
-import io.balsa.cap.gossip.core.MapMessage.Updates;
+import io.balsa.cap.internal.gossip.core.MapCapacity;
+import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapMessage.Item;
+import io.balsa.cap.internal.gossip.core.MapMessage.TooFar;
+import io.balsa.cap.internal.gossip.core.MapMessage.Updates;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

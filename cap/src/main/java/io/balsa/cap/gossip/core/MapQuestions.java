@@ -1,6 +1,6 @@
 package io.balsa.cap.gossip.core;
 
-import io.balsa.cap.gossip.core.MapMessage.KeyState;
+import io.balsa.cap.internal.gossip.core.MapMessage.KeyState;
 import io.balsa.raft.core.NodeId;
 import java.util.Collection;
 import java.util.HashMap;

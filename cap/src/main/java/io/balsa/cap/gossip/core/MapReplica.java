@@ -1,14 +1,17 @@
 package io.balsa.cap.gossip.core;
 
-import io.balsa.cap.gossip.core.MapMessage.AskDifference;
-import io.balsa.cap.gossip.core.MapMessage.AskKey;
-import io.balsa.cap.gossip.core.MapMessage.Bucket;
-import io.balsa.cap.gossip.core.MapMessage.Digest;
-import io.balsa.cap.gossip.core.MapMessage.Item;
-import io.balsa.cap.gossip.core.MapMessage.KeyState;
-import io.balsa.cap.gossip.core.MapMessage.Purpose;
-import io.balsa.cap.gossip.core.MapMessage.TooFar;
-import io.balsa.cap.gossip.core.MapMessage.Updates;
+import io.balsa.cap.internal.gossip.core.MapCapacity;
+import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapMessage.AskDifference;
+import io.balsa.cap.internal.gossip.core.MapMessage.AskKey;
+import io.balsa.cap.internal.gossip.core.MapMessage.Bucket;
+import io.balsa.cap.internal.gossip.core.MapMessage.Digest;
+import io.balsa.cap.internal.gossip.core.MapMessage.Item;
+import io.balsa.cap.internal.gossip.core.MapMessage.KeyState;
+import io.balsa.cap.internal.gossip.core.MapMessage.Purpose;
+import io.balsa.cap.internal.gossip.core.MapMessage.TooFar;
+import io.balsa.cap.internal.gossip.core.MapMessage.Updates;
+import io.balsa.cap.internal.gossip.core.MembersClock;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +37,10 @@ import java.util.function.LongSupplier;
  *   <li>A node that lacks much, or whose map differs though it should not, compares the map part by part ({@link Bucket}).
  *   <li>A removed key is remembered until all members have seen its removal.
  * </ul>
+ *
+ * @hidden It stays in this package for access to the rules that merge versions.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class MapReplica {
 
     private final MapOptions options;

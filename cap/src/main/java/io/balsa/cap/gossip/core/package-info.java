@@ -1,7 +1,6 @@
 /**
- * A map that every node keeps, and that goes on without a quorum. It is a pure function like {@code io.balsa.raft.core}: no input or
- * output, no clock, no thread. Begin with {@link io.balsa.cap.gossip.core.MapReplica}.
+ * The versions of a map's entries, and how replicas merge and synchronize them.
  *
- * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
+ * <p>The replica itself, {@code MapReplica}, is a pure function like the Raft core: it has no I/O, clock or thread.
  */
 package io.balsa.cap.gossip.core;

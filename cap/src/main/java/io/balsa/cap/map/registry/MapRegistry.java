@@ -1,11 +1,11 @@
 package io.balsa.cap.map.registry;
 
 import io.balsa.cap.gossip.GossipLimits;
-import io.balsa.cap.gossip.GossipMap;
-import io.balsa.cap.gossip.MapNames;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Synchronization;
+import io.balsa.cap.internal.gossip.GossipMap;
+import io.balsa.cap.internal.gossip.MapNames;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.backend.InstanceJson;

@@ -2,7 +2,7 @@ package io.balsa.cap.map.registry;
 
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

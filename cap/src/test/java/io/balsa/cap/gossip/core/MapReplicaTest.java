@@ -2,8 +2,9 @@ package io.balsa.cap.gossip.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cap.gossip.core.MapMessage.Item;
-import io.balsa.cap.gossip.core.MapMessage.KeyState;
+import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapMessage.Item;
+import io.balsa.cap.internal.gossip.core.MapMessage.KeyState;
 import io.balsa.raft.core.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;

@@ -1,5 +1,7 @@
 package io.balsa.cap.gossip.core;
 
+import io.balsa.cap.internal.gossip.core.MapCapacity;
+import io.balsa.cap.internal.gossip.core.MapMessage;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

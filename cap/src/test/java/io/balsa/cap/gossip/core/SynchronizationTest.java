@@ -2,6 +2,7 @@ package io.balsa.cap.gossip.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cap.internal.gossip.core.MapMessage;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.backends.consul;
 
-import io.balsa.raft.client.Durations;
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Redacted;
+import io.balsa.raft.internal.client.Durations;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.balsa.backends.consul;
 
-import io.balsa.raft.pools.QueuingPool;
-import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.internal.platform.pools.QueuingPool;
+import io.balsa.raft.internal.port.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;

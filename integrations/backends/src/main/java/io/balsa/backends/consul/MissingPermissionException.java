@@ -1,7 +1,7 @@
 package io.balsa.backends.consul;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.client.Futures;
 import java.util.function.Supplier;
 import org.kiwiproject.consul.ConsulException;
 

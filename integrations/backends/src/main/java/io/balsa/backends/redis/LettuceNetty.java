@@ -1,6 +1,6 @@
 package io.balsa.backends.redis;
 
-import io.balsa.raft.port.NettyVersions;
+import io.balsa.raft.internal.port.NettyVersions;
 import io.lettuce.core.LettuceVersion;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.EventLoopGroupProvider;

@@ -1,6 +1,6 @@
 package io.balsa.backends.redis;
 
-import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;

@@ -2,7 +2,7 @@ package io.balsa.backends.redis;
 
 import io.balsa.backends.Loop;
 import io.balsa.backends.redis.RedisRequests.Sender;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisFuture;

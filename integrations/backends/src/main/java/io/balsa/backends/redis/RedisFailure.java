@@ -1,9 +1,9 @@
 package io.balsa.backends.redis;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.client.Futures;
 import java.util.List;
 
 /** A server did not answer a request, or refused it. */

@@ -1,9 +1,9 @@
 package io.balsa.backends.redis;
 
 import io.balsa.backends.Loop;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionStateListener;

@@ -3,7 +3,7 @@ package io.balsa.backends.redis;
 import io.balsa.backends.Loop;
 import io.balsa.backends.LoopThread;
 import io.balsa.backends.redis.Sentinel.View;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;

@@ -4,7 +4,7 @@ import io.balsa.backends.Repeated;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.Timer;
+import io.balsa.raft.internal.client.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

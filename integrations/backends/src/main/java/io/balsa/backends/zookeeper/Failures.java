@@ -1,6 +1,6 @@
 package io.balsa.backends.zookeeper;
 
-import io.balsa.raft.client.Futures;
+import io.balsa.raft.internal.client.Futures;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 

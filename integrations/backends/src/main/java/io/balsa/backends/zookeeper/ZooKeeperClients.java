@@ -1,6 +1,6 @@
 package io.balsa.backends.zookeeper;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

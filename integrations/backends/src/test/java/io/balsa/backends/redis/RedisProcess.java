@@ -1,7 +1,7 @@
 package io.balsa.backends.redis;
 
 import io.balsa.backends.TestServers;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisURI;
 import java.io.BufferedReader;

@@ -1,9 +1,9 @@
 package io.balsa.spring.actuator;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.heap.HaltReason;
+import io.balsa.raft.internal.base.heap.HaltReason;
+import io.balsa.raft.internal.port.CopyCheck;
 import io.balsa.raft.port.ClusterHealth;
-import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.statemachine.node.CoordinationNode;

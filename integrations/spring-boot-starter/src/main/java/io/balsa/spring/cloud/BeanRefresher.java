@@ -1,6 +1,6 @@
 package io.balsa.spring.cloud;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.ConfigurationChangedEvent;
 import java.util.HashSet;
 import java.util.Set;

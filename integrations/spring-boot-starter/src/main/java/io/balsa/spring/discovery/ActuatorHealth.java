@@ -1,6 +1,6 @@
 package io.balsa.spring.discovery;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.balsa.spring.discovery;
 
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ThreadTimer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -6,7 +6,7 @@ import io.balsa.discovery.ServiceUpdate;
 import io.balsa.discovery.UpdateListener;
 import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.discovery.balance.InstanceFilter;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

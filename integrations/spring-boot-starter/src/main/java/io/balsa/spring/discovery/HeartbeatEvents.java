@@ -2,8 +2,8 @@ package io.balsa.spring.discovery;
 
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.InstanceFilter;
-import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ThreadTimer;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;

@@ -5,7 +5,7 @@ import io.balsa.discovery.balance.LoadBalancerConfig;
 import io.balsa.discovery.balance.LoadBalancingStrategy;
 import io.balsa.discovery.balance.RetryConfig;
 import io.balsa.discovery.balance.ServiceClients;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

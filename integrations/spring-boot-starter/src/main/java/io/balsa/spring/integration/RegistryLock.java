@@ -3,7 +3,7 @@ package io.balsa.spring.integration;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;

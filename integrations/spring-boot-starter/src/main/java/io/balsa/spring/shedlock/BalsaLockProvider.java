@@ -2,9 +2,9 @@ package io.balsa.spring.shedlock;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.Uninterrupted;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.SchedulingPool;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.platform.pools.SchedulingPool;
 import io.balsa.spring.LeftOutRuns;
 import io.balsa.spring.LockingThreads;
 import io.balsa.statemachine.session.InvalidRequestException;

@@ -1,6 +1,6 @@
 package io.balsa.spring.shedlock;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;

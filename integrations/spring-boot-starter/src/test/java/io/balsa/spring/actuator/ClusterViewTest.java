@@ -2,7 +2,7 @@ package io.balsa.spring.actuator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.port.MemoryBudget.Use;
+import io.balsa.raft.internal.port.MemoryBudget.Use;
 import io.balsa.spring.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.peers;
 
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Redacted;
 import java.util.Objects;
 
 /**

@@ -1,15 +1,15 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.storage.backup.BackupFile;
-import io.balsa.raft.storage.backup.GroupBackup;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.hosts.catalog.GroupDefinition;
+import io.balsa.raft.internal.storage.backup.BackupFile;
+import io.balsa.raft.internal.storage.backup.GroupBackup;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;
 import io.balsa.server.json.JsonObject;
-import io.balsa.statemachine.FormerState;
+import io.balsa.statemachine.internal.snapshot.FormerState;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

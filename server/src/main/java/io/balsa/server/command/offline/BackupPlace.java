@@ -1,8 +1,8 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.port.DamagedRecordException;
+import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.backup.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;

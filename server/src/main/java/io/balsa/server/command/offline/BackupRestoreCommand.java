@@ -1,7 +1,7 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.storage.backup.BackupFile;
-import io.balsa.raft.storage.backup.GroupBackup;
+import io.balsa.raft.internal.storage.backup.BackupFile;
+import io.balsa.raft.internal.storage.backup.GroupBackup;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.backup.PlaintextBackupException;
-import io.balsa.raft.catalog.HostsView;
-import io.balsa.raft.files.PortableNames;
+import io.balsa.raft.internal.hosts.backup.PlaintextBackupException;
+import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.storage.backup.BackupFile;
+import io.balsa.raft.internal.platform.files.PortableNames;
+import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;

@@ -1,8 +1,8 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.files.PlatformFiles;
-import io.balsa.raft.files.PortableNames;
-import io.balsa.raft.tls.CertificateAuthority;
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
+import io.balsa.raft.internal.platform.files.PlatformFiles;
+import io.balsa.raft.internal.platform.files.PortableNames;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;

@@ -1,9 +1,9 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.tls.CertificateAuthority;
-import io.balsa.raft.tls.CertificateHosts;
-import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
+import io.balsa.raft.internal.network.tls.CertificateHosts;
+import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

@@ -2,8 +2,8 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.directory.DataDirectory;
-import io.balsa.raft.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.directory.DataDirectory;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

@@ -6,7 +6,7 @@ import io.balsa.server.FileTrouble;
 import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.history.History;
 import io.balsa.simulation.history.HistoryWriter;
-import io.balsa.simulation.history.KnownModel;
+import io.balsa.simulation.internal.history.KnownModel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;

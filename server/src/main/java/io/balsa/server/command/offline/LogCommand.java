@@ -1,8 +1,8 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.storage.directory.StoppedNode;
-import io.balsa.raft.storage.files.Damage;
-import io.balsa.raft.storage.log.LogReport;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.files.Damage;
+import io.balsa.raft.internal.storage.log.LogReport;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

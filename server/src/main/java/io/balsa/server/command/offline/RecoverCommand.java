@@ -1,9 +1,9 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.storage.backup.BackupFile;
-import io.balsa.raft.storage.directory.GroupLayout;
-import io.balsa.raft.storage.directory.StoppedGroup;
-import io.balsa.raft.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.backup.BackupFile;
+import io.balsa.raft.internal.storage.directory.GroupLayout;
+import io.balsa.raft.internal.storage.directory.StoppedGroup;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;

@@ -2,11 +2,11 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.storage.directory.StoppedGroup;
-import io.balsa.raft.storage.directory.StoppedHost;
-import io.balsa.raft.storage.directory.StoppedNode;
-import io.balsa.raft.storage.log.LogReport;
-import io.balsa.raft.storage.snapshot.SnapshotReport;
+import io.balsa.raft.internal.storage.directory.StoppedGroup;
+import io.balsa.raft.internal.storage.directory.StoppedHost;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.log.LogReport;
+import io.balsa.raft.internal.storage.snapshot.SnapshotReport;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.MemberCommand;

@@ -1,9 +1,9 @@
 package io.balsa.server.command.offline;
 
-import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.snapshot.SnapshotReport;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.directory.StoppedNode;
-import io.balsa.raft.storage.snapshot.SnapshotReport;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;

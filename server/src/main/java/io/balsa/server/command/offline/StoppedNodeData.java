@@ -1,10 +1,10 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.internal.storage.directory.StoppedGroup;
+import io.balsa.raft.internal.storage.directory.StoppedHost;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.storage.directory.StoppedGroup;
-import io.balsa.raft.storage.directory.StoppedHost;
-import io.balsa.raft.storage.directory.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.node.NodeStart;

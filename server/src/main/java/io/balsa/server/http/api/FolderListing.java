@@ -2,7 +2,7 @@ package io.balsa.server.http.api;
 
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.KeyJson;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;

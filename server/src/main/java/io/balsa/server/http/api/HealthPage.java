@@ -1,7 +1,7 @@
 package io.balsa.server.http.api;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.internal.health.HealthVerdict;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.http.ApiRequest;

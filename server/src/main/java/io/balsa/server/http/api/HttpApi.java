@@ -12,7 +12,7 @@ import io.balsa.server.http.Page;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.LockJson;
 import io.balsa.server.json.MemberJson;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.StateClient;

@@ -10,7 +10,7 @@ import io.balsa.server.http.Inputs;
 import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.KeyJson;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;

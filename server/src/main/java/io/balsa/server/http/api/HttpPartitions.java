@@ -1,9 +1,9 @@
 package io.balsa.server.http.api;
 
-import io.balsa.lock.partition.GroupChanges;
-import io.balsa.lock.partition.GroupChanges.Change;
-import io.balsa.lock.partition.GroupKeys;
-import io.balsa.lock.partition.GroupReport;
+import io.balsa.lock.internal.partition.GroupChanges;
+import io.balsa.lock.internal.partition.GroupChanges.Change;
+import io.balsa.lock.internal.partition.GroupKeys;
+import io.balsa.lock.internal.partition.GroupReport;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.Api.Served;

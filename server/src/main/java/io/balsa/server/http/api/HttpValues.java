@@ -10,7 +10,7 @@ import io.balsa.server.http.Page;
 import io.balsa.server.json.CounterJson;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.KeyJson;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.CounterUpdate;
 import io.balsa.statemachine.session.Expected;

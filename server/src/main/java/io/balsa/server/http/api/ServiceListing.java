@@ -3,7 +3,7 @@ package io.balsa.server.http.api;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.http.EventStream;
 import io.balsa.server.json.ServiceJson;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServicePage;
 import io.balsa.statemachine.session.StateClient;

@@ -7,7 +7,7 @@ import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.Browser;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;

@@ -2,8 +2,8 @@ package io.balsa.server.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.MemoryShare;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryShare;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;

@@ -13,7 +13,7 @@ import io.balsa.server.json.ServiceJson;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
-import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyRange;

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.internal.services;
 
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

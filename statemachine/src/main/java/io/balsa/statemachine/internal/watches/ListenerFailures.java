@@ -1,7 +1,7 @@
 package io.balsa.statemachine.internal.watches;
 
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.Backoff;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.port.Backoff;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

@@ -5,10 +5,10 @@ import io.balsa.fuzz.Choices;
 import io.balsa.fuzz.Decoder;
 import io.balsa.fuzz.MessageFiller;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.network.RawInput;
-import io.balsa.statemachine.client.wire.LockWire;
-import io.balsa.statemachine.client.wire.Wire;
-import io.balsa.statemachine.proto.Answer;
+import io.balsa.raft.internal.network.RawInput;
+import io.balsa.statemachine.internal.client.wire.LockWire;
+import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.internal.proto.Answer;
 import java.util.ArrayList;
 import java.util.List;
 

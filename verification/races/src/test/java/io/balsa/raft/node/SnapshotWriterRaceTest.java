@@ -2,7 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
-import io.balsa.raft.memory.MemorySnapshotStorage;
+import io.balsa.raft.internal.memory.MemorySnapshotStorage;
 import java.util.concurrent.CompletableFuture;
 
 /** The application asks for a snapshot while its node stops. */

@@ -1,5 +1,6 @@
 package io.balsa.simulation.history;
 
+import io.balsa.simulation.internal.history.CounterexampleText;
 import java.io.IOException;
 import java.nio.file.Path;
 

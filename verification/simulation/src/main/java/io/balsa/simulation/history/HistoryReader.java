@@ -13,7 +13,10 @@ import java.nio.file.Path;
  *
  * <p>The length of a line and the number of operations are limited, so that a large file gives an error and does not
  * fill the memory.
+ *
+ * @hidden It stays in this package for access to the constructor of {@code HistoryFormatException}.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class HistoryReader {
     private static final int MAX_LINE_CHARS = 1 << 20;
     private static final int MAX_OPERATIONS = 5_000_000;

@@ -1,5 +1,6 @@
 package io.balsa.simulation.history;
 
+import io.balsa.simulation.internal.history.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

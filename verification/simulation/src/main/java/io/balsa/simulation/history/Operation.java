@@ -1,5 +1,6 @@
 package io.balsa.simulation.history;
 
+import io.balsa.simulation.internal.history.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

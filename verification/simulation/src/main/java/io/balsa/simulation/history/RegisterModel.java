@@ -1,5 +1,7 @@
 package io.balsa.simulation.history;
 
+import io.balsa.simulation.internal.history.Arguments;
+import io.balsa.simulation.internal.history.Values;
 import java.util.List;
 import java.util.Objects;
 

@@ -4,6 +4,8 @@ import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.ReplicatedStateMachine;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.simulation.internal.state.OtherClock;
+import io.balsa.simulation.internal.state.OtherOrder;
 import io.balsa.simulation.state.Copy.Outcome;
 import io.balsa.simulation.state.CopyCheck.Fault;
 import java.io.IOException;

@@ -1,7 +1,8 @@
 package io.balsa.simulation.state;
 
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.port.DiskState;
-import io.balsa.raft.storage.store.StoreDirectory;
+import io.balsa.simulation.internal.state.CrashPoints;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.hosted.BatchService;
+import io.balsa.raft.internal.state.hosted.BatchService;
 
 /** Gives a simulated application what a node otherwise gives only to a hosted machine. */
 public final class NodeBatches {

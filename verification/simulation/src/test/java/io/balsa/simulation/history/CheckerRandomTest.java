@@ -2,6 +2,7 @@ package io.balsa.simulation.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.simulation.internal.history.KnownModel;
 import io.balsa.testrules.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;

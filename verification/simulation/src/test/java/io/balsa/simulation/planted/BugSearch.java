@@ -1,6 +1,6 @@
 package io.balsa.simulation.planted;
 
-import io.balsa.raft.placement.SimulatedMemberLists;
+import io.balsa.raft.internal.hosts.placement.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulatedGroupRestores;
 import io.balsa.simulation.SimulatedGroups;

@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.advice;
 
 import io.balsa.lock.fencing.JdbcFence;
-import io.balsa.raft.client.Durations;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeaderOnly;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.advice;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.internal.jpa.DetachedEntities;
 import io.balsa.spring.internal.jpa.EclipseLinkWrites;
 import io.balsa.spring.internal.jpa.SessionStatements;

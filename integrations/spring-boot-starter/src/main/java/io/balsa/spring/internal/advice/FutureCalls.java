@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.advice;
 
-import io.balsa.raft.client.Futures;
-import io.balsa.raft.pools.ThreadShortage;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.held.HeldByThread;
 import io.balsa.spring.internal.held.Permit;

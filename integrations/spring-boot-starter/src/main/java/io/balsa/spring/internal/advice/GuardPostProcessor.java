@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.advice;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeaderOnly;
 import io.balsa.spring.internal.held.Elections;

@@ -2,7 +2,7 @@ package io.balsa.spring.internal.advice;
 
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
-import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.held.HeldByThread;
 import io.balsa.spring.internal.held.Permit;

@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.config;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

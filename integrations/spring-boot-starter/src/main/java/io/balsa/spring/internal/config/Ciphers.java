@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.config;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.internal.startup.StartFailure;
 import io.balsa.statemachine.session.KeyValue;
 import java.util.HashMap;

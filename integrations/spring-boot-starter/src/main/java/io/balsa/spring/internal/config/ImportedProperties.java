@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.config;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.internal.config.BoundBeans.Problem;
 import io.balsa.statemachine.session.KeyValueCache;
 import java.util.HashMap;

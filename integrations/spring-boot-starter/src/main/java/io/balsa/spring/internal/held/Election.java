@@ -2,10 +2,10 @@ package io.balsa.spring.internal.held;
 
 import io.balsa.lock.LeadershipListener;
 import io.balsa.lock.LockLease;
-import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
-import io.balsa.raft.pools.Urgent;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.spring.LeadershipGainedEvent;
 import io.balsa.spring.LeadershipLostEvent;
 import java.util.List;

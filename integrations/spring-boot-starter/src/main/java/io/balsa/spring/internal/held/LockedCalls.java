@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.held;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.BalsaLock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

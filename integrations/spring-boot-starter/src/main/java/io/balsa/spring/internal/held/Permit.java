@@ -1,8 +1,8 @@
 package io.balsa.spring.internal.held;
 
 import io.balsa.lock.ThreadBoundLock;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.pools.Urgent;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.balsa.spring.internal.held;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockScope;
-import io.balsa.lock.observers.EnclosingTransactions;
-import io.balsa.lock.observers.SourcedLease;
+import io.balsa.lock.internal.observers.EnclosingTransactions;
+import io.balsa.lock.internal.observers.SourcedLease;
 import io.balsa.statemachine.session.Registration;
 import java.util.Collection;
 import java.util.LinkedHashSet;

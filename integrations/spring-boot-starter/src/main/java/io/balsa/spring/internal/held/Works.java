@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.held;
 
-import io.balsa.raft.client.WorkInterrupter;
+import io.balsa.raft.internal.client.WorkInterrupter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.jpa;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.internal.held.CallersTransaction;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.jpa.EntityRefresh.SeenBy;

@@ -1,8 +1,8 @@
 package io.balsa.spring.internal.jpa;
 
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.Uninterrupted;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Uninterrupted;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.node;
 
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.storage.metadata.OwnListEntry;
+import io.balsa.raft.internal.storage.metadata.OwnListEntry;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;

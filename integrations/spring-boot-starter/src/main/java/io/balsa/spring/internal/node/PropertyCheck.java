@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.node;
 
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.spring.internal.startup.StartFailure;
 import java.util.List;
 import java.util.Map;

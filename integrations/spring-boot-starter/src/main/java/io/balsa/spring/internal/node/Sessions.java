@@ -2,9 +2,9 @@ package io.balsa.spring.internal.node;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.CallTracing;
-import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.spring.BalsaProperties;

@@ -2,11 +2,11 @@ package io.balsa.spring.internal.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.logging.Log;
+import io.balsa.raft.internal.storage.directory.StoppedNode;
+import io.balsa.raft.internal.storage.metadata.OwnListEntry;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.storage.directory.StoppedNode;
-import io.balsa.raft.storage.metadata.OwnListEntry;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;

@@ -1,6 +1,6 @@
 package io.balsa.spring.internal.startup;
 
-import io.balsa.raft.logging.Redacted;
+import io.balsa.raft.internal.base.logging.Redacted;
 
 /** The application can't start because of its use of Balsa. Spring Boot shows the message and the action that corrects it. */
 public final class StartFailure extends RuntimeException {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.TestApplications;
 import io.balsa.spring.TestPorts;

@@ -3,7 +3,7 @@ package io.balsa.spring.internal.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.tls.CertificateAuthority;
+import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.ConfigurationChangedEvent;

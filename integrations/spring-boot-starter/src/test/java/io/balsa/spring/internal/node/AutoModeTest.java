@@ -3,7 +3,7 @@ package io.balsa.spring.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.TestApplications;
 import io.balsa.spring.shedlock.BalsaShedLockAutoConfiguration;

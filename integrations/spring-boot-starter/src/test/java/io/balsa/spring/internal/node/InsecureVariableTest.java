@@ -2,7 +2,7 @@ package io.balsa.spring.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.tls.InsecureMode;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.testrules.TestTimeouts;

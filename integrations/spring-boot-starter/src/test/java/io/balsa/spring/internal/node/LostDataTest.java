@@ -2,7 +2,7 @@ package io.balsa.spring.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.spring.TestApplications;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.assembly.LocalPorts;
-import io.balsa.raft.tls.ClusterKey;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.StartFailure;

@@ -2,7 +2,7 @@ package shop;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
-import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.spring.CurrentLock;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;

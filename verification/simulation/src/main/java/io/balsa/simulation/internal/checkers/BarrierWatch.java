@@ -2,12 +2,12 @@ package io.balsa.simulation.internal.checkers;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.simulation.WorkloadContext;
-import io.balsa.statemachine.proto.ArriveAtBarrier;
-import io.balsa.statemachine.proto.BarrierArrived;
-import io.balsa.statemachine.proto.BarrierLeft;
-import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.LeaveBarrier;
-import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.internal.proto.ArriveAtBarrier;
+import io.balsa.statemachine.internal.proto.BarrierArrived;
+import io.balsa.statemachine.internal.proto.BarrierLeft;
+import io.balsa.statemachine.internal.proto.Command;
+import io.balsa.statemachine.internal.proto.LeaveBarrier;
+import io.balsa.statemachine.internal.proto.Result;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;

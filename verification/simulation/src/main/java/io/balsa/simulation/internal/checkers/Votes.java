@@ -1,8 +1,8 @@
 package io.balsa.simulation.internal.checkers;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.core.HardState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.simulation.internal.world.World;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.simulation.SimulationOptions;

@@ -1,8 +1,8 @@
 package io.balsa.simulation.internal.cluster;
 
+import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.threads.TaskRunner;
 import java.util.function.BooleanSupplier;
 
 /** The state machine of an application that runs in the process of its server. */

@@ -1,12 +1,12 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.simulation.internal.checkers.EntryStamps;

@@ -1,7 +1,7 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.internal.world.World;
 import java.util.ArrayList;

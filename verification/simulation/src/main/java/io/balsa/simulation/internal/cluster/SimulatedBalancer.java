@@ -1,12 +1,12 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.client.RaftConnection;
-import io.balsa.raft.network.server.Forwarder;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.network.client.RaftConnection;
+import io.balsa.raft.internal.network.server.Forwarder;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.LeaderHint;
-import io.balsa.raft.port.RaftService;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.internal.world.World;
 import java.util.ArrayList;

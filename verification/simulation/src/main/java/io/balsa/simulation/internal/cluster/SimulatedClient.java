@@ -1,12 +1,12 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.Watcher;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.port.Watcher;
 import io.balsa.simulation.ClientProcess;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.internal.machines.AnswerOrder;

@@ -1,15 +1,15 @@
 package io.balsa.simulation.internal.cluster;
 
-import io.balsa.raft.client.Timer;
-import io.balsa.raft.network.client.LinkConnection;
-import io.balsa.raft.network.client.LinkLoop;
-import io.balsa.raft.network.client.PendingRequest;
-import io.balsa.raft.network.client.ServerLink;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.RaftService;
-import io.balsa.raft.port.Watcher;
+import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.network.client.LinkConnection;
+import io.balsa.raft.internal.network.client.LinkLoop;
+import io.balsa.raft.internal.network.client.PendingRequest;
+import io.balsa.raft.internal.network.client.ServerLink;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.Watcher;
 import io.balsa.simulation.internal.machines.ClientFrames;
 import io.balsa.simulation.internal.world.World;
 import java.util.ArrayDeque;

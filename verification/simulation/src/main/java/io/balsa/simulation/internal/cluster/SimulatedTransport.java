@@ -1,17 +1,17 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.peer.BootstrapVerdict;
-import io.balsa.raft.network.wire.MalformedFrameException;
-import io.balsa.raft.network.wire.PeerCodec;
-import io.balsa.raft.port.Identification;
-import io.balsa.raft.port.Obstacle;
-import io.balsa.raft.port.Refusal;
+import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.network.peer.BootstrapVerdict;
+import io.balsa.raft.internal.network.wire.MalformedFrameException;
+import io.balsa.raft.internal.network.wire.PeerCodec;
+import io.balsa.raft.internal.port.Identification;
+import io.balsa.raft.internal.port.Obstacle;
+import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.storage.metadata.Introduction;
+import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import io.balsa.raft.port.Transport;
-import io.balsa.raft.storage.metadata.Introduction;
-import io.balsa.raft.storage.metadata.KnownPeers;
 import io.balsa.simulation.internal.machines.SimulatedDirectory;
 import io.balsa.simulation.internal.world.Describe;
 import io.balsa.simulation.internal.world.World;

@@ -1,6 +1,6 @@
 package io.balsa.simulation.internal.cluster;
 
-import io.balsa.raft.network.peer.FrameDelay;
+import io.balsa.raft.internal.network.peer.FrameDelay;
 import io.balsa.simulation.internal.world.World;
 import java.util.ArrayDeque;
 import java.util.HashMap;

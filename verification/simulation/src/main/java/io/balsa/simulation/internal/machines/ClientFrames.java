@@ -1,9 +1,9 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.network.wire.ClientCodec;
-import io.balsa.raft.network.wire.MalformedFrameException;
-import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.internal.network.wire.ClientCodec;
+import io.balsa.raft.internal.network.wire.MalformedFrameException;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientResponse;
 
 /** Converts requests and responses to the bytes that a connection carries, and back. */
 public final class ClientFrames {

@@ -1,9 +1,9 @@
 package io.balsa.simulation.internal.machines;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.storage.directory.MarkHistory;
-import io.balsa.raft.storage.metadata.Introduction;
-import io.balsa.raft.storage.metadata.KnownPeers;
+import io.balsa.raft.internal.storage.directory.MarkHistory;
+import io.balsa.raft.internal.storage.metadata.Introduction;
+import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.balsa.simulation.internal.machines;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.port.DiskFullException;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.port.DiskFullException;
+import io.balsa.raft.internal.storage.metadata.HardStateFormat;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.metadata.HardStateFormat;
 import io.balsa.simulation.internal.world.Describe;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.simulation.internal.machines;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.HardState;
-import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.port.HardStateStorage;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;

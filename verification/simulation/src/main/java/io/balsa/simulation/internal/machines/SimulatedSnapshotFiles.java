@@ -1,6 +1,6 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotDescription;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.core.Invariant;
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.port.SnapshotDamagedException;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.Invariant;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.storage.snapshot.SnapshotEncoder;
+import io.balsa.raft.internal.storage.snapshot.SnapshotInput;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.snapshot.SnapshotEncoder;
-import io.balsa.raft.storage.snapshot.SnapshotInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

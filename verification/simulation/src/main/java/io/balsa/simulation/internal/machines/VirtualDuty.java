@@ -1,7 +1,7 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.threads.Task;
-import io.balsa.raft.threads.TaskSlot;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.PowerLoss;
 import io.balsa.simulation.internal.world.World;

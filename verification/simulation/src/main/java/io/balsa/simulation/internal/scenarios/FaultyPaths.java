@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.scenarios;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.network.client.ServiceConnectionLimits;
+import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulationOptions;

@@ -12,7 +12,7 @@ import io.balsa.simulation.internal.cluster.SimulatedClient;
 import io.balsa.simulation.internal.cluster.SimulatedNode;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.World;
-import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyWatch;

@@ -3,7 +3,7 @@ package io.balsa.simulation.internal.scenarios;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.internal.cluster.Cluster;
 import io.balsa.simulation.internal.cluster.FaultPlan;

@@ -1,8 +1,8 @@
 package io.balsa.simulation.internal.world;
 
-import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.core.Message;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.Message;
 import java.util.List;
 
 /** Describes events in a few words, for the trace. */

@@ -2,8 +2,8 @@ package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.state.sessions.GroupSessions;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.simulation.CounterMachine;
 import java.io.DataInputStream;
 import java.io.IOException;

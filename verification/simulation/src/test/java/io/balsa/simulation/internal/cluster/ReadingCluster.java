@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.CounterMachine;
 import io.balsa.simulation.SimulationOptions;

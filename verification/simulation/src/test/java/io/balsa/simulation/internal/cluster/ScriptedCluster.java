@@ -3,7 +3,7 @@ package io.balsa.simulation.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.internal.world.Trace;
 import io.balsa.simulation.internal.world.World;

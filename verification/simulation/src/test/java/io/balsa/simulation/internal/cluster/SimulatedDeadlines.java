@@ -3,7 +3,7 @@ package io.balsa.simulation.internal.cluster;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.simulation.CounterMachine;
 import io.balsa.simulation.SimulationOptions;

@@ -3,7 +3,7 @@ package io.balsa.simulation.internal.cluster;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.World;

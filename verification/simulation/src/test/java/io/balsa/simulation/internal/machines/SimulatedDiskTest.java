@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.SnapshotDescription;
-import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.port.SnapshotDamagedException;
-import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.internal.core.HardState;
+import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.port.HardStateStorage;
-import io.balsa.raft.storage.metadata.HardStateStorageContract;
+import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.storage.metadata.HardStateStorageContract;
 import java.util.SplittableRandom;
 
 /** The simulated storage of term and vote passes the same contract tests as the real ones. */

@@ -1,7 +1,7 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.port.LogStorage;
-import io.balsa.raft.storage.log.LogStorageContract;
+import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.storage.log.LogStorageContract;
 import java.util.SplittableRandom;
 
 /** The simulated log passes the same contract tests as the real ones. */

@@ -1,7 +1,7 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.port.SnapshotStorage;
-import io.balsa.raft.storage.snapshot.SnapshotStorageContract;
+import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.storage.snapshot.SnapshotStorageContract;
 
 /** The simulated snapshot storage passes the same contract tests as the real ones. */
 class SimulatedSnapshotStorageTest extends SnapshotStorageContract {

@@ -1,0 +1,23 @@
+package io.balsa.cap.internal.availability;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a limit says to a request.
+ *
+ * @param isAdmitted whether the request may be served
+ * @param waitNanos for an admitted request, when it may be served; for another, when to come back. Nanoseconds from now
+ */
+public record Admission(boolean isAdmitted, long waitNanos) {
+    /** Serve the request now. */
+    public static final Admission NOW = new Admission(true, 0);
+
+    static Admission refused(long waitNanos) {
+        return new Admission(false, Math.max(1, waitNanos));
+    }
+
+    /** The same in milliseconds, rounded up. */
+    public long waitMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(waitNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1);
+    }
+}

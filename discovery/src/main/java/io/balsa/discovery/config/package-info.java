@@ -1,2 +1,0 @@
-/** Reads the clients' keys from a node's configuration file. Internal. */
-package io.balsa.discovery.config;

@@ -1,2 +1,0 @@
-/** Saves the backups of running nodes, and restores the groups of a running host. */
-package io.balsa.raft.backup;

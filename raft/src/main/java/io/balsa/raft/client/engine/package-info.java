@@ -1,8 +1,0 @@
-/**
- * The inside of a {@link io.balsa.raft.client.RaftClient}, for Balsa's own modules. One {@link io.balsa.raft.client.engine.Loop} owns all state, so
- * nothing here has a lock.
- *
- * <p>Start at {@link io.balsa.raft.client.engine.Dispatcher}. A {@code Call} tries one server after another, and a {@link
- * io.balsa.raft.client.engine.CommandWindow} keeps the commands of a session in order.
- */
-package io.balsa.raft.client.engine;

@@ -1,2 +1,0 @@
-/** What differs between the file systems of Linux, macOS and Windows. Internal. */
-package io.balsa.raft.files;

@@ -1,0 +1,149 @@
+package io.balsa.raft.internal.client.engine;
+
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
+import io.balsa.raft.internal.state.sessions.SessionCommand.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** A command of a {@link GroupProposer}, which keeps it until it fits into a window. Owned by the loop after its construction. */
+final class GroupCommand extends Entrant {
+    final byte[] bytes;
+    final CompletableFuture<byte[]> result = new CompletableFuture<>();
+
+    // Of GroupProposer.
+    long number;
+    GroupProposer.Session session;
+    Runnable cancelAlarm;
+    boolean isCompleted;
+
+    private final GroupProposer proposer;
+    private final LeadershipBinding binding;
+    private final long timeoutNanos;
+    private boolean hasLostSession;
+
+    GroupCommand(GroupProposer proposer, LeadershipBinding binding, byte[] bytes, long sinceNanos, long timeoutNanos) {
+        this.proposer = proposer;
+        this.binding = binding;
+        this.bytes = bytes;
+        this.sinceNanos = sinceNanos;
+        this.timeoutNanos = Math.max(0, timeoutNanos);
+    }
+
+    long restNanos(long nowNanos) {
+        return timeoutNanos - (nowNanos - sinceNanos);
+    }
+
+    @Override
+    LeadershipBinding binding() {
+        return binding;
+    }
+
+    @Override
+    boolean holdsUpOthers() {
+        return proposer.isFollowedByOthers(this);
+    }
+
+    @Override
+    protected long fixedTimeoutNanos() {
+        return timeoutNanos;
+    }
+
+    @Override
+    protected Rank rank() {
+        return Rank.WRITE;
+    }
+
+    /** Its proposer limits the results in flight. */
+    @Override
+    protected boolean hasSmallResult() {
+        return true;
+    }
+
+    @Override
+    protected boolean maySendBehind(int sent) {
+        return proposer.maySendBehind(sent);
+    }
+
+    @Override
+    protected int bytes() {
+        return bytes.length;
+    }
+
+    @Override
+    protected Executor caller() {
+        return Runnable::run;
+    }
+
+    @Override
+    protected boolean enters() {
+        hasLostSession = false;
+        return true;
+    }
+
+    @Override
+    protected byte[] encode(long sequence, long after, long acknowledged) {
+        return SessionCommand.encode(session.id, sequence, after, acknowledged, bytes);
+    }
+
+    @Override
+    protected boolean becomesNoOp(RequestException rejection) {
+        return false;
+    }
+
+    @Override
+    protected Verdict judge(ClientResponse.Applied response) {
+        Outcome outcome = Outcome.of(response.result());
+        if (outcome == Outcome.NO_SESSION) {
+            hasLostSession = true;
+            proposer.expired(this);
+            return Verdict.NO_SESSION;
+        }
+        return outcome == Outcome.OUT_OF_ORDER ? Verdict.OUT_OF_ORDER : Verdict.FINAL;
+    }
+
+    @Override
+    protected boolean outlastsTimeout(boolean isInDoubt) {
+        return false;
+    }
+
+    @Override
+    protected void overdue() {
+        throw new IllegalStateException("a command of a group outlasts no timeout");
+    }
+
+    @Override
+    protected void applied(long sequence, ClientResponse.Applied response) {
+        if (Outcome.of(response.result()) == Outcome.APPLIED) {
+            proposer.applied(this, response.index(), Outcome.resultOf(response.result()));
+        } else {
+            proposer.ended(
+                    this,
+                    null,
+                    new OutcomeUnknownException(
+                            "the command was applied, but its response was lost, and the leader no longer has its result; read the state instead"));
+        }
+    }
+
+    @Override
+    protected void failed(RequestException failure) {
+        if (hasLostSession && failure instanceof NotAppliedException) {
+            proposer.retry(this);
+        } else {
+            proposer.ended(this, null, failure);
+        }
+    }
+
+    @Override
+    protected void evicted() {
+        timedOut();
+    }
+
+    @Override
+    protected void timedOut() {
+        proposer.ended(this, null, CallQueue.stuck("the command"));
+    }
+}

@@ -1,0 +1,210 @@
+package io.balsa.raft.internal.network.connection;
+
+import io.balsa.raft.internal.network.proto.Hello;
+import io.balsa.raft.internal.network.proto.HelloReply;
+import io.balsa.raft.internal.network.tls.PeerCertificate;
+import io.balsa.raft.internal.network.wire.FrameDecoder;
+import io.balsa.raft.internal.network.wire.Frames;
+import io.balsa.raft.internal.network.wire.Handshake;
+import io.balsa.raft.internal.network.wire.MalformedFrameException;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The handshake at the end that accepts the connection: it waits for a Hello, and accepts or refuses it. While the gate decides, nothing more
+ * is read from the connection. The time limit counts for the Hello and the decision together.
+ */
+// The handlers of the connection notice when a write or a close fails.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
+    /** Decides which connections are accepted. */
+    public interface Gate {
+        /**
+         * Called on the event loop of the channel.
+         *
+         * @return completes on that event loop too. It may take a while, for example while a password is checked
+         */
+        CompletableFuture<Decision> decide(Hello hello, Channel channel);
+    }
+
+    /**
+     * The answer to a Hello.
+     *
+     * @param peer the other side, for the log: a node id or a host
+     * @param reply is sent to the other side
+     * @param handler receives the frames after the handshake; null if the connection closes after the reply
+     * @param maxFrameBytes the largest of these frames
+     * @param isTransient whether a membership change or a rejoin also causes this rejection for a while
+     */
+    public record Decision(
+            String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes, boolean isTransient) {
+        public Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes) {
+            this(peer, reply, handler, maxFrameBytes, false);
+        }
+
+        public Decision transientIf(boolean condition) {
+            return new Decision(peer, reply, handler, maxFrameBytes, condition);
+        }
+    }
+
+    /** Set by {@link TlsAcceptor} before the Hello arrives. */
+    static final AttributeKey<PeerCertificate> CERTIFICATE =
+            AttributeKey.valueOf(HandshakeAcceptor.class, "certificate");
+
+    private final Gate gate;
+    private final RefusalLog refusals;
+    private final String port;
+    private final long timeoutMillis;
+    private ScheduledFuture<?> deadline;
+    private boolean isDeciding;
+    private boolean refused;
+    /** Why this connection is refused whatever it asks for; empty if the gate decides. */
+    private String refusal = "";
+
+    /** @param port the name of the port in the log, such as "client" */
+    public HandshakeAcceptor(Gate gate, RefusalLog refusals, String port, long timeoutMillis) {
+        this.gate = gate;
+        this.refusals = refusals;
+        this.port = port;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /**
+     * Refuses the connection when its Hello arrives.
+     *
+     * @param reason is sent to the other side
+     */
+    void refuseAll(String reason) {
+        refusal = reason;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        deadline = context.executor()
+                .schedule(
+                        () -> refuse(
+                                context,
+                                "SLOW",
+                                (isDeciding ? "its user was not checked within " : "it sent no handshake within ")
+                                        + timeoutMillis + " ms"),
+                        timeoutMillis,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        deadline.cancel(false);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws MalformedFrameException {
+        if (refused) {
+            return;
+        }
+        Hello hello = Frames.decode(Hello.parser(), frame);
+        Handshake.checkMagic(hello);
+        isDeciding = true;
+        FrameDecoder frames = context.pipeline().get(FrameDecoder.class);
+        frames.suspend();
+        CompletableFuture<Decision> decision = refusal.isEmpty()
+                ? gate.decide(hello, context.channel())
+                : CompletableFuture.completedFuture(refuse(context.channel()));
+        if (!decision.isDone()) {
+            context.channel().config().setAutoRead(false);
+        }
+        decision.whenComplete((made, failure) -> {
+            if (refused || context.isRemoved()) {
+                // The time limit was over, or the other side has disconnected.
+                return;
+            }
+            if (failure == null) {
+                answer(context, made);
+            } else {
+                exceptionCaught(context, failure.getCause() == null ? failure : failure.getCause());
+            }
+            context.channel().config().setAutoRead(true);
+            frames.resume();
+        });
+    }
+
+    private void answer(ChannelHandlerContext context, Decision decision) {
+        ByteBuf reply = Frames.encode(context.alloc(), decision.reply());
+        if (decision.handler() != null) {
+            context.pipeline().get(FrameDecoder.class).setMaxFrameBytes(decision.maxFrameBytes());
+            context.writeAndFlush(reply);
+            context.pipeline().replace(this, null, decision.handler());
+        } else {
+            refused = true;
+            HelloReply.Verdict verdict = decision.reply().getVerdict();
+            boolean isShownTheWay = verdict == HelloReply.Verdict.WRONG_KIND
+                    && !decision.reply().getClientAddress().isEmpty();
+            if (verdict != HelloReply.Verdict.WELCOME && !isShownTheWay) {
+                String text = "refused a connection of " + decision.peer() + " to the " + port + " port: " + verdict
+                        + ", " + decision.reply().getReason();
+                if (decision.isTransient()) {
+                    refusals.warnIfRecurring(decision.peer(), verdict.name(), text);
+                } else {
+                    refusals.warn(decision.peer(), verdict.name(), text);
+                }
+            }
+            context.writeAndFlush(reply).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    private Decision refuse(Channel channel) {
+        HelloReply reply = HelloReply.newBuilder()
+                .setVerdict(HelloReply.Verdict.WRONG_KIND)
+                .setReason(refusal)
+                .build();
+        return new Decision(hostOf(channel), reply, null, 0);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (failure instanceof MalformedFrameException) {
+            refuse(context, "MALFORMED", "it sent " + failure.getMessage() + " instead of a handshake");
+        } else if (failure instanceof TlsException && !TlsFailure.isDisconnect(failure)) {
+            refuse(context, "TLS", failure.getMessage());
+        } else if (failure instanceof IOException || failure instanceof TlsException) {
+            // The other side disconnected before its handshake, as port scanners and health checks do. Not worth a
+            // warning.
+            context.close();
+        } else {
+            refuse(context, "FAILED", "its handshake failed with " + failure);
+        }
+    }
+
+    private void refuse(ChannelHandlerContext context, String reason, String text) {
+        String host = hostOf(context.channel());
+        if (!refused) {
+            refused = true;
+            refusals.warn(host, reason, "closed a connection of " + host + " to the " + port + " port: " + text);
+        }
+        context.close();
+    }
+
+    /** The certificate that the other side has shown. A connection in plain text has none. */
+    public static Optional<PeerCertificate> certificateOf(Channel channel) {
+        return Optional.ofNullable(channel.attr(CERTIFICATE).get());
+    }
+
+    /** The address of the other side without its port. */
+    public static String hostOf(Channel channel) {
+        SocketAddress remote = channel.remoteAddress();
+        return remote instanceof InetSocketAddress inet && inet.getAddress() != null
+                ? inet.getAddress().getHostAddress()
+                : "an unknown host";
+    }
+}

@@ -1,0 +1,155 @@
+package io.balsa.raft.internal.network.server;
+
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.network.connection.ProcessLimits;
+import io.balsa.raft.internal.network.connection.Tls;
+import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.internal.port.MemoryShare;
+import io.balsa.raft.port.ConnectionCounts;
+import io.netty.channel.Channel;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What the clients of all ports of one server use together: connections, and memory for requests and responses. Thread-safe. */
+public final class ClientCapacity {
+    /** The heap of an idle connection without TLS. It has no direct memory. */
+    public static final int CONNECTION_BYTES = 2_800;
+
+    /** The heap of an idle connection with TLS. */
+    public static final int TLS_CONNECTION_BYTES = 12_000;
+
+    /** The objects of a request in flight beside its content, with those of a small response. */
+    static final int REQUEST_BYTES = 512;
+
+    /** In shares for responses: a quarter of the heap, and at most half of the direct memory. */
+    private static final int BURST_SHARES = 4;
+
+    /** A lower limit of open files gets a warning. */
+    private static final int USUAL_DESCRIPTORS = 1_024;
+
+    private static final int ARRAY_HEADER_BYTES = 16;
+    private static final Log LOG = Log.of(ClientCapacity.class);
+
+    private final TieredShare requests;
+    private final TieredShare responses;
+    private final AnswerTurns turns;
+    private final long regionBytes;
+    private final MemoryShare connectionMemory;
+    private final int connectionBytes;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicLong rejected = new AtomicLong();
+
+    /** @param tls of the ports, which decides what a connection costs */
+    public ClientCapacity(MemoryBudget memory, Tls tls) {
+        this(memory, tls, 0);
+    }
+
+    private ClientCapacity(MemoryBudget memory, Tls tls, long burstBytes) {
+        this.requests = new TieredShare(memory.share(MemoryBudget.Use.REQUESTS), 0);
+        this.responses = new TieredShare(memory.share(MemoryBudget.Use.RESPONSES), burstBytes);
+        this.turns = new AnswerTurns(responses);
+        // As G1 chooses it: 1/2048 of the heap, rounded up to a power of two, from 1 to 32 MiB.
+        this.regionBytes = Math.min(32 << 20, Long.highestOneBit(Math.max(1 << 20, memory.heapBytes() / 2048) * 2 - 1));
+        this.connectionMemory = memory.share(MemoryBudget.Use.CONNECTIONS);
+        this.connectionBytes = tls.context().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+    }
+
+    /**
+     * For the port of an application's groups. Their states do not bound the results in flight, and a dropped result may be lost. So a burst of
+     * results may borrow about as much as the shares that only the coordination service uses.
+     */
+    public static ClientCapacity ofGroups(MemoryBudget memory, Tls tls) {
+        long shareBytes = memory.share(MemoryBudget.Use.RESPONSES).limitBytes();
+        return new ClientCapacity(memory, tls, BURST_SHARES * shareBytes);
+    }
+
+    /** For a port that has the heap of this process to itself. */
+    static ClientCapacity ofThisProcess(Tls tls) {
+        return new ClientCapacity(MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()), tls);
+    }
+
+    /** How many connections fit into their share of the memory. An eighth of it is left for operators, members and the HTTP port. */
+    public int connectionsByMemory() {
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, connectionMemory.limitBytes() / 8 * 7 / connectionBytes));
+    }
+
+    /**
+     * The limit of client connections in this process. It never exceeds what the limit of open files allows.
+     *
+     * @param configured empty for as many as fit into the memory
+     */
+    public int maxConnections(OptionalInt configured) {
+        long descriptors = ProcessLimits.descriptors();
+        int wanted = configured.orElse(connectionsByMemory());
+        int max = Math.min(wanted, ProcessLimits.connectionsByDescriptors(descriptors));
+        if (max < wanted && (configured.isPresent() || descriptors < USUAL_DESCRIPTORS)) {
+            LOG.warn(
+                    "this node accepts {} client connections instead of {}, since its process may open only {} files; raise that limit"
+                            + " (ulimit -n, or LimitNOFILE for systemd)",
+                    max,
+                    wanted,
+                    descriptors);
+        }
+        if (max > connectionsByMemory()) {
+            LOG.warn(
+                    "the memory budget has capacity for {} client connections, and {} are allowed; with more, the heap may run out:"
+                            + " raise the heap (-Xmx), or lower network.max_connections",
+                    connectionsByMemory(),
+                    max);
+        }
+        return max;
+    }
+
+    /** The connections of clients now, beside their limit. */
+    public ConnectionCounts connections(int max) {
+        return new ConnectionCounts(connections.get(), max, rejected.get());
+    }
+
+    TieredShare requests() {
+        return requests;
+    }
+
+    TieredShare responses() {
+        return responses;
+    }
+
+    AnswerTurns turns() {
+        return turns;
+    }
+
+    /** The heap of a request in flight whose frame has this length. */
+    long requestBytes(int length) {
+        return REQUEST_BYTES + arrayBytes(length);
+    }
+
+    /** The heap of a byte array. G1 gives whole regions to one of half a region or more. */
+    long arrayBytes(int length) {
+        long bytes = (long) ARRAY_HEADER_BYTES + length;
+        return bytes < regionBytes / 2 ? bytes : (bytes + regionBytes - 1) / regionBytes * regionBytes;
+    }
+
+    /** Counts a connection until it closes. Returns false, and counts a rejection, if there are {@code max} already. */
+    boolean tryAdmit(Channel channel, long max) {
+        boolean isAdmitted = tryOpen(max);
+        if (isAdmitted) {
+            channel.closeFuture().addListener(done -> closed());
+        }
+        return isAdmitted;
+    }
+
+    /** Counts a connection until {@link #closed}; otherwise like {@link #tryAdmit}. */
+    boolean tryOpen(long max) {
+        if (connections.getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
+            rejected.incrementAndGet();
+            return false;
+        }
+        connectionMemory.charge(connectionBytes);
+        return true;
+    }
+
+    void closed() {
+        connectionMemory.release(connectionBytes);
+        connections.decrementAndGet();
+    }
+}

@@ -1,0 +1,133 @@
+package io.balsa.raft.internal.port;
+
+import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.NodeStatus;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The response to a {@link ClientRequest}. Its type says whether the request was applied, was certainly not applied, or has
+ * an unknown outcome.
+ */
+public sealed interface ClientResponse {
+    /**
+     * The command was applied.
+     *
+     * @param index the index of its log entry
+     * @param result the result that the state machine returned
+     */
+    record Applied(long index, byte[] result) implements ClientResponse {
+        public Applied {
+            Objects.requireNonNull(result, "result");
+        }
+    }
+
+    /**
+     * The read was served.
+     *
+     * @param appliedIndex the last index that the server had applied at that time
+     * @param hasMore whether further answers can follow, for the {@link Watcher} of the read
+     */
+    record Answer(long appliedIndex, byte[] answer, boolean hasMore) implements ClientResponse {
+        public Answer {
+            Objects.requireNonNull(answer, "answer");
+        }
+
+        /** The only answer, or the last one. */
+        public Answer(long appliedIndex, byte[] answer) {
+            this(appliedIndex, answer, false);
+        }
+    }
+
+    /**
+     * The response to {@link ClientRequest.Status}.
+     *
+     * @param encrypts whether the server encrypts its data at rest; empty if it does not say
+     */
+    record Status(NodeStatus status, Optional<Boolean> encrypts) implements ClientResponse {
+        public Status(NodeStatus status) {
+            this(status, Optional.empty());
+        }
+    }
+
+    /**
+     * The response to a {@link ClientRequest.SnapshotPart}.
+     *
+     * @param index the last index whose effect is in the snapshot
+     * @param sizeBytes the size of the whole snapshot
+     * @param data the bytes at the offset of the request; at least one, unless the offset is the size
+     */
+    record SnapshotPart(long index, long sizeBytes, byte[] data) implements ClientResponse {
+        public SnapshotPart {
+            Objects.requireNonNull(data, "data");
+        }
+    }
+
+    /** The leader's response to a {@link ClientRequest.ChangeMembership} or a {@link ClientRequest.TransferLeadership}. */
+    sealed interface Administered extends ClientResponse {}
+
+    /** The membership change is committed, or another server leads. */
+    record Done() implements Administered {}
+
+    /**
+     * The change or transfer was refused and has no effect.
+     *
+     * @param tryAgain whether the same request may succeed later
+     */
+    record Refused(boolean tryAgain, String reason) implements Administered {
+        public Refused {
+            Objects.requireNonNull(reason, "reason");
+        }
+    }
+
+    /** The target did not become leader in time. The leader continues to lead. */
+    record TransferTimedOut() implements Administered {}
+
+    /** A command or a linearizable read reached a server that is not the leader. It was certainly not applied. */
+    record NotLeader(Optional<LeaderHint> leader) implements ClientResponse {}
+
+    /**
+     * The server has too many requests. This one was certainly not applied; try again a little later.
+     *
+     * @param reason which limit was met; empty if that is not known
+     */
+    record Busy(String reason) implements ClientResponse {
+        public Busy {
+            Objects.requireNonNull(reason, "reason");
+        }
+
+        /** Without a reason. */
+        public Busy() {
+            this("");
+        }
+    }
+
+    /** The server can't accept requests now, or could not be reached. The request was certainly not applied. */
+    record Unavailable(String reason) implements ClientResponse {}
+
+    /** The request itself is wrong, for example too large. It was certainly not applied, and trying again will not help. */
+    record Invalid(String reason) implements ClientResponse {}
+
+    /**
+     * The replicated state has no room for the data that the command would add. The command was certainly not applied.
+     * Trying again will not help until something has been deleted.
+     */
+    record NoRoom(String reason) implements ClientResponse {
+        public NoRoom {
+            Objects.requireNonNull(reason, "reason");
+        }
+    }
+
+    /** The user of the client has no right to do this. The request was certainly not applied. */
+    record Denied(String reason) implements ClientResponse {
+        public Denied {
+            Objects.requireNonNull(reason, "reason");
+        }
+    }
+
+    /** A read was not served within its timeout. It had no effect. */
+    record ReadTimedOut() implements ClientResponse {}
+
+    /** The server can't tell whether a command or a membership change was applied. It may also be applied later. */
+    record Unknown(String reason) implements ClientResponse {}
+}

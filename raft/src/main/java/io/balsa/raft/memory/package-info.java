@@ -1,8 +1,0 @@
-/**
- * Storage and network without disk and TCP, for tests and for clusters within one JVM. They follow the rules of the
- * interfaces in {@code io.balsa.raft.port}, except that their data ends with the process. Begin with {@link
- * io.balsa.raft.memory.MemoryLogStorage}.
- *
- * <p><b>Internal.</b> This package may change in any release.
- */
-package io.balsa.raft.memory;

@@ -1,5 +1,0 @@
-/**
- * Runs an application's functions on its replica of the state, for {@code RaftGroup.read} and for the queries of remote
- * clients. Begin with {@link io.balsa.raft.reads.FunctionReads}. Not exported.
- */
-package io.balsa.raft.reads;

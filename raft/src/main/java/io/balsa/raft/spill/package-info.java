@@ -1,5 +1,0 @@
-/**
- * Holds the snapshot of an application's state in memory while the heap allows it, and streams it to the disk beyond
- * that. Begin with {@code SpillingOutput}; {@code ReplicatedStateMachine} writes to it. Not exported.
- */
-package io.balsa.raft.spill;

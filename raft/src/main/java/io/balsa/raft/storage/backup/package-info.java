@@ -1,8 +1,0 @@
-/**
- * What a new generation of a cluster begins with: a backup file, or imported data. Both are outside of any data
- * directory. Begin with {@link io.balsa.raft.storage.backup.BackupFile}.
- *
- * <p>{@link io.balsa.raft.storage.backup.GenerationStart} chooses the generation's first index and term.
- * {@code io.balsa.raft.backup} fetches backups from a running cluster.
- */
-package io.balsa.raft.storage.backup;

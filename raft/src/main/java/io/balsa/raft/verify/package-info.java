@@ -1,2 +1,0 @@
-/** Compares the replicas of a group at one log index. Start with {@link io.balsa.raft.verify.Verifier}. */
-package io.balsa.raft.verify;

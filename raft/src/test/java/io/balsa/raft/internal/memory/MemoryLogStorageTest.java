@@ -1,0 +1,17 @@
+package io.balsa.raft.internal.memory;
+
+import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.storage.log.LogStorageContract;
+
+class MemoryLogStorageTest extends LogStorageContract {
+    @Override
+    protected LogStorage create() {
+        return new MemoryLogStorage();
+    }
+
+    @Override
+    protected LogStorage reopen(LogStorage opened) {
+        opened.close();
+        return opened;
+    }
+}

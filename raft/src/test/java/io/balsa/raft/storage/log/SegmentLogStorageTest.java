@@ -1,9 +1,0 @@
-package io.balsa.raft.storage.log;
-
-import io.balsa.raft.adapter.LogStorageKind;
-
-class SegmentLogStorageTest extends SegmentedLogStorageContract {
-    SegmentLogStorageTest() {
-        super(LogStorageKind.SEGMENT);
-    }
-}

@@ -1,4 +1,0 @@
-/**
- * Queries that a server keeps until there is news: watches, and waits for locks, counters and barriers. Not exported.
- */
-package io.balsa.statemachine.client.parked;

@@ -1,0 +1,227 @@
+package io.balsa.statemachine.internal.client.features;
+
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.client.engine.Engine;
+import io.balsa.statemachine.internal.client.wire.Failures;
+import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.internal.proto.Answer;
+import io.balsa.statemachine.internal.proto.Compacted;
+import io.balsa.statemachine.internal.proto.KeyList;
+import io.balsa.statemachine.internal.proto.ListKeys;
+import io.balsa.statemachine.internal.proto.Query;
+import io.balsa.statemachine.internal.state.StateLimit;
+import io.balsa.statemachine.session.CompactedException;
+import io.balsa.statemachine.session.KeyInfo;
+import io.balsa.statemachine.session.KeyPage;
+import io.balsa.statemachine.session.KeyRange;
+import io.balsa.statemachine.session.UnicodeText;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/**
+ * Lists or counts keys page by page, at one revision. An answer of a server has room for one page.
+ *
+ * <p>The first page decides the revision, unless the caller names one. If so much is written meanwhile that the servers no longer have it, the
+ * list begins again.
+ */
+public final class KeyPages {
+    /** A list that begins again more often would perhaps never end. */
+    private static final int MAX_BEGINNINGS = 10;
+
+    private final Engine engine;
+    private final KeyRange range;
+    private final ReadConsistency consistency;
+    private PartialList<List<KeyInfo>> keys;
+    private boolean onlyCounts;
+    private long counted;
+    private KeyRange rest;
+    private int beginnings = 1;
+    private boolean isSnapshotRead;
+    private boolean isConfirmed = true;
+
+    public KeyPages(Engine engine, KeyRange range, ReadConsistency consistency) {
+        this.engine = engine;
+        this.range = range;
+        this.consistency = consistency;
+        reset();
+    }
+
+    /** For {@link #count}. */
+    static KeyPages counting(Engine engine, KeyRange range, ReadConsistency consistency) {
+        KeyPages pages = new KeyPages(engine, range.withoutValues().first(Integer.MAX_VALUE), consistency);
+        // A server counts all keys with the prefix.
+        pages.onlyCounts = !range.isOnlyOneKey();
+        return pages;
+    }
+
+    /** For a later read of a function in {@code transact}; see {@code Query.is_snapshot_read}. */
+    KeyPages asSnapshotRead() {
+        isSnapshotRead = true;
+        return this;
+    }
+
+    /** Whether the servers have served all pages as snapshot reads. */
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Reads all pages. Each has the request timeout for itself, so the caller waits as long as there is progress. */
+    List<KeyInfo> await() {
+        boolean isThrough = false;
+        while (!isThrough) {
+            isThrough = engine.commands().await(next(), what());
+        }
+        return keys.get();
+    }
+
+    public CompletableFuture<List<KeyInfo>> all() {
+        CompletableFuture<Boolean> page = next();
+        // A server in this process answers at once. Without this loop, each page would take further room on the stack.
+        while (page.isDone() && !page.isCompletedExceptionally() && !page.join()) {
+            page = next();
+        }
+        return page.thenCompose(isThrough -> isThrough ? CompletableFuture.completedFuture(keys.get()) : all());
+    }
+
+    /** The revision of the whole list. */
+    public long revision() {
+        return rest.revision();
+    }
+
+    /** The number of keys. */
+    long count() {
+        return counted;
+    }
+
+    private String what() {
+        return (onlyCounts ? "count " : "list ") + range;
+    }
+
+    /** @return whether this was the last page */
+    private CompletableFuture<Boolean> next() {
+        // Only the first page says how old the list may be. The others need a server that has its revision.
+        ReadConsistency needed =
+                consistency == ReadConsistency.LOCAL && rest.revision() != 0 ? ReadConsistency.SESSION : consistency;
+        ListKeys query = query(rest)
+                .setOnlyCount(onlyCounts)
+                .setTotalLimit(rest.limit() == Integer.MAX_VALUE ? 0 : rest.limit())
+                .build();
+        return ask(engine, builder -> builder.setListKeys(query).setIsSnapshotRead(isSnapshotRead), needed, what())
+                .handle((answer, failure) -> {
+                    if (failure == null) {
+                        isConfirmed &= answer.getIsSnapshotRead();
+                        return take(answer.getKeyList());
+                    }
+                    if (Failures.unwrap(failure) instanceof CompactedException
+                            && range.revision() == 0
+                            && beginnings < MAX_BEGINNINGS) {
+                        beginnings++;
+                        reset();
+                        return false;
+                    }
+                    throw new CompletionException(Failures.unwrap(failure));
+                });
+    }
+
+    private void reset() {
+        keys = new PartialList<>(what(), new ArrayList<>());
+        counted = 0;
+        rest = range;
+    }
+
+    private boolean take(KeyList list) {
+        if (rest.afterKey().equals(range.afterKey())) {
+            rest = rest.atRevision(list.getShownRevision());
+        }
+        if (onlyCounts) {
+            counted += list.getCount();
+        } else {
+            List<KeyInfo> page = keysOf(list, range);
+            keys.get().addAll(page);
+            counted += page.size();
+        }
+        int listed = keys.get().size();
+        if (!hasMore(list, range) || listed >= range.limit()) {
+            return true;
+        }
+        if (listed > 0) {
+            keys.expectMore(list.getKeysCount(), list.getSerializedSize());
+        }
+        rest = rest.after(lastKey(list)).first(range.limit() - listed);
+        return false;
+    }
+
+    /** Reads one page. It has at least one key, unless there is none left. */
+    static CompletableFuture<KeyPage> page(Engine engine, KeyRange range, ReadConsistency consistency) {
+        return ask(engine, builder -> builder.setListKeys(query(range)), consistency, "list " + range)
+                .thenCompose(answer -> {
+                    KeyList list = answer.getKeyList();
+                    List<KeyInfo> keys = keysOf(list, range);
+                    boolean more = hasMore(list, range);
+                    return keys.isEmpty() && more
+                            ? page(engine, range.after(lastKey(list)), consistency)
+                            : CompletableFuture.completedFuture(new KeyPage(keys, list.getShownRevision(), more));
+                });
+    }
+
+    private static ListKeys.Builder query(KeyRange range) {
+        return ListKeys.newBuilder()
+                .setPrefix(range.prefix())
+                .setFromKey(range.fromKey())
+                .setBeforeKey(range.isOnlyOneKey() ? successorOf(range.prefix()) : range.beforeKey())
+                .setAfterKey(range.afterKey())
+                .setLimit(range.isOnlyOneKey() ? 1 : range.limit())
+                .setValueBytes(range.valueBytes())
+                .setAtRevision(range.revision());
+    }
+
+    /** Ends a range after this key, so that locks of longer keys do not delay it. Empty if there can be no longer ones. */
+    private static String successorOf(String key) {
+        return key.getBytes(StandardCharsets.UTF_8).length < StateLimit.NAME_BYTES.value() ? key + '\0' : "";
+    }
+
+    private static CompletableFuture<Answer> ask(
+            Engine engine, Consumer<Query.Builder> query, ReadConsistency consistency, String what) {
+        return LockableReads.read(engine, consistency, query, what).thenApply(answer -> {
+            if (answer.hasCompacted()) {
+                throw compacted(what, answer.getCompacted());
+            }
+            if (!answer.hasKeyList()) {
+                throw Wire.unexpected(what, answer.getAnswerCase());
+            }
+            return answer;
+        });
+    }
+
+    /** A query for one key of the maximum length has no end; see {@link #successorOf}. */
+    private static List<KeyInfo> keysOf(KeyList list, KeyRange range) {
+        return list.getKeysList().stream()
+                .filter(key -> range.contains(key.getKey()))
+                .map(Wire::keyInfo)
+                .toList();
+    }
+
+    private static boolean hasMore(KeyList list, KeyRange range) {
+        return list.getMore() && list.getKeysCount() > 0 && !endsBefore(range, lastKey(list));
+    }
+
+    /** Whether no key after this one, which begins with the prefix, can belong to the range. */
+    private static boolean endsBefore(KeyRange range, String key) {
+        return range.isOnlyOneKey()
+                || (!range.beforeKey().isEmpty() && UnicodeText.compare(key, range.beforeKey()) >= 0);
+    }
+
+    private static String lastKey(KeyList list) {
+        return list.getKeys(list.getKeysCount() - 1).getKey();
+    }
+
+    static CompactedException compacted(String what, Compacted answer) {
+        return new CompactedException(
+                what + " was refused: the cluster no longer has this revision; its history begins at "
+                        + answer.getFirstAvailableIndex() + "; read the present state");
+    }
+}

@@ -1,5 +1,0 @@
-/**
- * Transactions within one group: their conditions, and then all of their actions or none. Begin with
- * {@code TransactionExecutor}. Not exported.
- */
-package io.balsa.statemachine.state.transactions;

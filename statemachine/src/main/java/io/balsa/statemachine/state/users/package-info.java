@@ -1,4 +1,0 @@
-/**
- * Users, roles and tokens, and the permission check at apply time. Begin with {@code AccessTable}. Not exported.
- */
-package io.balsa.statemachine.state.users;

@@ -1,0 +1,2 @@
+/** Counterexamples as text and as a timeline, the model of transactions, and what all models share. */
+package io.balsa.simulation.internal.history;

@@ -31,6 +31,9 @@ final class ThreadLimitExtension implements InvocationInterceptor, ParameterReso
             "--inh-caps=+dac_override",
             "--ambient-caps=+dac_override");
 
+    /** Follows the last stack of a thread dump. */
+    private static final String END_OF_THREADS = "JNI global refs";
+
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         return parameter.getParameter().getType() == ThreadLimit.class;
@@ -93,12 +96,28 @@ final class ThreadLimitExtension implements InvocationInterceptor, ParameterReso
         Process jvm = builder.start();
         try {
             boolean hasExited = jvm.waitFor(TestTimeouts.TEST_SECONDS, TimeUnit.SECONDS);
+            if (!hasExited) {
+                dumpThreads(jvm, output);
+            }
             String printed = Files.readString(output);
-            assumeTrue(!hasExited || jvm.exitValue() != ThreadLimit.SKIPPED, printed);
-            assertTrue(hasExited && jvm.exitValue() == 0, printed);
+            assertTrue(hasExited, "the JVM has not exited within " + TestTimeouts.TEST_SECONDS + " s:\n" + printed);
+            assumeTrue(jvm.exitValue() != ThreadLimit.SKIPPED, printed);
+            assertTrue(jvm.exitValue() == 0, printed);
         } finally {
             jvm.descendants().forEach(ProcessHandle::destroyForcibly);
             jvm.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Makes the JVM print its threads. Unlike {@code jstack}, the signal needs no new thread there. */
+    private static void dumpThreads(Process jvm, Path output) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -QUIT " + jvm.pid()).start().waitFor();
+        long beganNanos = System.nanoTime();
+        while (!Files.readString(output).contains(END_OF_THREADS)
+                && System.nanoTime() - beganNanos < TestTimeouts.DEFAULT.toNanos()) {
+            if (jvm.waitFor(100, TimeUnit.MILLISECONDS)) {
+                return;
+            }
         }
     }
 }

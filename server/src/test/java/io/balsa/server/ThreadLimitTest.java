@@ -27,6 +27,7 @@ import io.balsa.testrules.AtThreadLimit;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.testrules.ThreadLimit;
 import io.balsa.transaction.saga.Saga;
+import io.balsa.transaction.saga.SagaState;
 import io.balsa.transaction.saga.Sagas;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -169,6 +170,34 @@ class ThreadLimitTest {
             outbox.close();
         }
         limit.awaitExit("balsa-");
+    }
+
+    @AtThreadLimit
+    void blockingCallsOfSagasReturnDuringTheShortage(ThreadLimit limit) throws Exception {
+        CompletableFuture<Void> lifted = new CompletableFuture<>();
+        Saga<String> order =
+                Saga.named("order").finalStep("parcel", call -> lifted.join()).build();
+        try (LocalCluster cluster = LocalCluster.start(1);
+                Session session = connect(cluster, TestTimeouts.DEFAULT);
+                // No scan or renewal keeps the session's thread for futures alive.
+                Sagas sagas = Sagas.builder(session)
+                        .execute(order)
+                        .takeOverAfter(LONG)
+                        .build()) {
+            sagas.start(order, "before", "tea");
+            limit.reach();
+            limit.awaitExit("balsa-session-");
+
+            sagas.start(order, "during", "tea");
+            assertThat(sagas.find(order, "during")).isPresent();
+            assertThat(sagas.awaitEnd(order, "during", Duration.ofMillis(1)).state())
+                    .isEqualTo(SagaState.RUNNING);
+
+            limit.lift();
+            lifted.complete(null);
+            assertThat(sagas.awaitEnd(order, "during", TestTimeouts.DEFAULT).state())
+                    .isEqualTo(SagaState.DONE);
+        }
     }
 
     @AtThreadLimit

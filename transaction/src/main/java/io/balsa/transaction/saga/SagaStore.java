@@ -8,6 +8,8 @@ import static io.balsa.statemachine.transaction.Transactions.put;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyInfo;
@@ -19,7 +21,9 @@ import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
+import io.balsa.statemachine.transaction.Transaction;
 import io.balsa.statemachine.transaction.TransactionClient;
+import io.balsa.statemachine.transaction.TransactionResult;
 import io.balsa.transaction.internal.proto.SagaRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +67,12 @@ final class SagaStore {
                 .thenApply(found -> found.flatMap(SagaStore::stored));
     }
 
+    /** Like {@link #read}, but it blocks, and needs no thread of the session. */
+    Optional<Stored> readBlocking(String saga, String id) {
+        return Uninterrupted.call(() -> keyValues.get(SagaKeys.ofRecord(saga, id), ReadConsistency.LINEARIZABLE))
+                .flatMap(SagaStore::stored);
+    }
+
     private static Optional<Stored> stored(KeyValue value) {
         return decode(value.key(), value.value()).map(record -> new Stored(record, value.revision()));
     }
@@ -84,21 +94,34 @@ final class SagaStore {
     /** @param isNew whether the saga was not there before */
     record Created(Stored stored, boolean isNew) {}
 
+    /** How a transaction is committed. */
+    enum Commit {
+        ASYNC,
+        /** The future is complete on return, so its continuations need no thread of the session. */
+        BLOCKING;
+
+        CompletableFuture<TransactionResult> of(Transaction transaction) {
+            return this == ASYNC
+                    ? transaction.commitAsync()
+                    : Futures.begin(() -> CompletableFuture.completedFuture(Uninterrupted.call(transaction::commit)));
+        }
+    }
+
     /**
      * Writes a new saga, unless it is there.
      *
      * @return empty if it isn't there, but another condition does not hold
      */
-    CompletableFuture<Optional<Created>> create(SagaRecord record, Condition... conditions) {
+    CompletableFuture<Optional<Created>> create(SagaRecord record, Commit commit, Condition... conditions) {
         String recordKey = SagaKeys.ofRecord(record.getSaga(), record.getId());
-        return client.transaction()
+        Transaction creation = client.transaction()
                 .when(key(recordKey).isAbsent())
                 .when(conditions)
                 .then(
                         put(recordKey, record.toByteArray()),
                         put(SagaKeys.besides(record).orElseThrow(), ""))
-                .otherwise(get(recordKey))
-                .commitAsync()
+                .otherwise(get(recordKey));
+        return commit.of(creation)
                 .thenApply(result -> result.succeeded()
                         ? Optional.of(new Created(new Stored(record, result.revision()), true))
                         : result.value(recordKey)

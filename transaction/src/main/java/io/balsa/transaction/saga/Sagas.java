@@ -2,8 +2,9 @@ package io.balsa.transaction.saga;
 
 import static io.balsa.statemachine.transaction.Transactions.lock;
 
-import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ClientMachine;
+import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.platform.pools.QueuingPool;
 import io.balsa.raft.internal.platform.pools.RetryingExecutor;
 import io.balsa.raft.internal.port.DaemonThreads;
@@ -11,6 +12,7 @@ import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.transaction.internal.proto.SagaRecord;
+import io.balsa.transaction.saga.SagaStore.Commit;
 import io.balsa.transaction.saga.SagaStore.Stored;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -68,12 +70,14 @@ public final class Sagas implements AutoCloseable {
     private final SagaCounts counts = new SagaCounts();
     private final Map<String, Saga<?>> definitions;
     private final SagaTimer timer;
+    private final Duration requestTimeout;
     private final ExecutorService clerks = newThreads("balsa-saga-clerk");
     private final Optional<ExecutorService> ownWorkers;
 
     private Sagas(Builder builder) {
         definitions = Map.copyOf(builder.definitions);
         store = new SagaStore(builder.session.keyValues(), builder.session);
+        requestTimeout = builder.session.options().requestTimeout();
         ClientMachine machine = builder.session.machine();
         timer = new SagaTimer(machine);
         ownWorkers = builder.workers.isPresent() ? Optional.empty() : Optional.of(newThreads("balsa-saga-step"));
@@ -136,15 +140,18 @@ public final class Sagas implements AutoCloseable {
      * @throws IllegalArgumentException if this object does not have the definition, or if id or input are too long
      */
     public <I> SagaInfo start(Saga<I> saga, String id, I input) {
-        return SagaStore.await(startAsync(saga, id, input));
+        SagaRecord.Builder record = newRecord(saga, id, input);
+        // If the runner has no lock by then, the saga waits in the cluster.
+        Uninterrupted.await(runner.firstAttempt(), Durations.toNanos(requestTimeout));
+        Stored stored = SagaStore.await(create(record, runner.reserveForNew(saga.name(), id), Commit.BLOCKING));
+        return new SagaInfo(stored.record());
     }
 
     /** Like {@link #start}. The future completes on a thread of the session. */
     public <I> CompletableFuture<SagaInfo> startAsync(Saga<I> saga, String id, I input) {
-        requireDefinition(saga);
-        SagaRecord.Builder record = newRecord(saga, SagaKeys.id(id), saga.write(input));
+        SagaRecord.Builder record = newRecord(saga, id, input);
         return runner.firstAttempt()
-                .thenCompose(tried -> create(record, runner.reserveForNew(saga.name(), id)))
+                .thenCompose(tried -> create(record, runner.reserveForNew(saga.name(), id), Commit.ASYNC))
                 .thenApply(stored -> new SagaInfo(stored.record()));
     }
 
@@ -154,7 +161,10 @@ public final class Sagas implements AutoCloseable {
         }
     }
 
-    private SagaRecord.Builder newRecord(Saga<?> saga, String id, String input) {
+    private <I> SagaRecord.Builder newRecord(Saga<I> saga, String givenId, I givenInput) {
+        requireDefinition(saga);
+        String id = SagaKeys.id(givenId);
+        String input = saga.write(givenInput);
         int length = input.getBytes(StandardCharsets.UTF_8).length;
         if (length > LONGEST_INPUT) {
             throw new IllegalArgumentException("the input of a saga must have at most " + LONGEST_INPUT + " bytes, not "
@@ -176,14 +186,14 @@ public final class Sagas implements AutoCloseable {
     }
 
     /** @param place of this runner; empty if another one, or this one later, shall execute the saga */
-    private CompletableFuture<Stored> create(SagaRecord.Builder described, Optional<TakenSaga> place) {
+    private CompletableFuture<Stored> create(SagaRecord.Builder described, Optional<TakenSaga> place, Commit commit) {
         SagaRecord record =
                 described.setRunner(place.map(TakenSaga::runner).orElse("")).build();
         Condition[] conditions = place.stream()
                 .map(taken -> lock(taken.lock.name()).isHeldBy(taken.lock))
                 .toArray(Condition[]::new);
         return CompletableFuture.completedFuture(record)
-                .thenCompose(same -> store.create(record, conditions))
+                .thenCompose(same -> store.create(record, commit, conditions))
                 .whenComplete((found, failure) -> {
                     if (failure == null
                             && found.filter(SagaStore.Created::isNew).isPresent()) {
@@ -195,12 +205,12 @@ public final class Sagas implements AutoCloseable {
                 })
                 .thenCompose(found -> found.map(created -> CompletableFuture.completedFuture(created.stored()))
                         // The lock was lost a moment ago.
-                        .orElseGet(() -> create(described, Optional.empty())));
+                        .orElseGet(() -> create(described, Optional.empty(), commit)));
     }
 
     /** Reads a saga, also one that another process executes; empty if there is none with this id, or not any more. */
     public Optional<SagaInfo> find(Saga<?> saga, String id) {
-        return SagaStore.await(findAsync(saga, id));
+        return store.readBlocking(saga.name(), id).map(stored -> new SagaInfo(stored.record()));
     }
 
     /** Like {@link #find}. */
@@ -216,18 +226,11 @@ public final class Sagas implements AutoCloseable {
      */
     public SagaInfo awaitEnd(Saga<?> saga, String id, Duration longestWait) {
         CompletableFuture<SagaInfo> end = endAsync(saga, id);
-        CompletableFuture<Optional<SagaInfo>> inTime = end.thenApply(Optional::of);
-        Runnable cancel = ApplicationThreads.schedule(longestWait, () -> inTime.complete(Optional.empty()));
-        CompletableFuture<SagaInfo> orPresent = inTime.whenComplete((ended, failure) -> cancel.run())
-                .thenCompose(ended -> {
-                    if (ended.isPresent()) {
-                        return CompletableFuture.completedFuture(ended.get());
-                    }
-                    end.cancel(false);
-                    return findAsync(saga, id)
-                            .thenApply(found -> found.orElseThrow(() -> SagaEnds.missing(saga.name(), id)));
-                });
-        return SagaStore.await(orPresent);
+        if (Uninterrupted.await(end, Durations.toNanos(longestWait))) {
+            return SagaStore.await(end);
+        }
+        end.cancel(false);
+        return find(saga, id).orElseThrow(() -> SagaEnds.missing(saga.name(), id));
     }
 
     /** Like {@link #awaitEnd}, without a limit. Cancelling the future ends the wait, and not the saga. */

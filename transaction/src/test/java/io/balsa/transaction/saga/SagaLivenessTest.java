@@ -427,15 +427,15 @@ class SagaLivenessTest {
 
     /** Starts a saga without a runner. Its number is its id and the time of its start. */
     private static void queue(Saga<String> saga, int number) {
-        SagaStore.await(new SagaStore(session.keyValues(), session)
-                .create(SagaRecord.newBuilder()
-                        .setSaga(saga.name())
-                        .setId("" + number)
-                        .setState(SagaRecord.State.RUNNING)
-                        .setStartedMillis(number)
-                        .setKeepMillis(HOUR.toMillis())
-                        .addAllSteps(saga.newSteps())
-                        .build()));
+        SagaRecord record = SagaRecord.newBuilder()
+                .setSaga(saga.name())
+                .setId("" + number)
+                .setState(SagaRecord.State.RUNNING)
+                .setStartedMillis(number)
+                .setKeepMillis(HOUR.toMillis())
+                .addAllSteps(saga.newSteps())
+                .build();
+        SagaStore.await(new SagaStore(session.keyValues(), session).create(record, SagaStore.Commit.ASYNC));
     }
 
     @Test

@@ -277,7 +277,7 @@ class SagasTest {
                 .setState(SagaRecord.State.RUNNING)
                 .addAllSteps(saga.newSteps())
                 .build();
-        SagaStore.await(new SagaStore(session.keyValues(), session).create(record));
+        SagaStore.await(new SagaStore(session.keyValues(), session).create(record, SagaStore.Commit.ASYNC));
         Sagas sagas = open(session, saga);
         sagas.start(saga, "2", "");
         sagas.awaitEnd(saga, "2", PATIENCE);

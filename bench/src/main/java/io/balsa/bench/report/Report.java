@@ -144,18 +144,14 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         } else {
             content = chart(page, name) + Tables.results(figures).markdown(false) + findings;
         }
-        String text = fill(textOf(page), name, content);
-        if (name.equals(COMPARISON)) {
-            text = fill(
-                    text,
-                    "profile",
-                    Tables.processes(
-                                    figures,
-                                    (row, column) -> column.equals(Figures.BALSA)
-                                            && row.matches("(free lock|registration|lease).*"))
-                            .markdown(false));
+        replace(page, fill(textOf(page), name, content));
+        Path internals = page.resolveSibling("internals").resolve("benchmarking.md");
+        if (name.equals(COMPARISON) && Files.isRegularFile(internals)) {
+            Table profile = Tables.processes(
+                    figures,
+                    (row, column) -> column.equals(Figures.BALSA) && row.matches("(free lock|registration|lease).*"));
+            replace(internals, fill(Files.readString(internals), "profile", profile.markdown(false)));
         }
-        replace(page, text);
     }
 
     /** Writes the chart of a section, and returns the Markdown that shows it. */

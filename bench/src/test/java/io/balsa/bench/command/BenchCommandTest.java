@@ -40,7 +40,7 @@ class BenchCommandTest {
             delimiter = ';',
             textBlock =
                     """
-                    -f 2                                          ; 86 trials
+                    -f 2                                          ; 96 trials
                     --only ^free -p outstanding=16 -prof gc       ; free lock: consul, 16 in flight
                     --only ^free -p rate=50                       ; free lock: balsa, 256 in flight, rate=50
                     --only ^free -p backend=NATIVE,REDIS          ; 2 trials

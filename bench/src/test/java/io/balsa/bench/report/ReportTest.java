@@ -310,6 +310,9 @@ class ReportTest {
                 Path.of("../docs/performance.md"),
                 Files.createDirectory(directory.resolve("docs")).resolve("performance.md"));
         Path details = Files.copy(Path.of("../docs/benchmarks.md"), manual.resolveSibling("benchmarks.md"));
+        Path internals = Files.copy(
+                Path.of("../docs/internals/benchmarking.md"),
+                Files.createDirectory(manual.resolveSibling("internals")).resolve("benchmarking.md"));
         new Report("latency", figures, Map.of()).check(manual);
         for (Path page : List.of(readme, manual, readme, manual)) {
             report.publish(page);
@@ -322,7 +325,8 @@ class ReportTest {
         assertThat(Files.readString(manual))
                 .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
                 .contains(Tables.MARKS, "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
-        assertThat(Files.readString(details)).containsOnlyOnce("Version <7>").contains("| server 1 | GC 3 | 12 |");
+        assertThat(Files.readString(details)).containsOnlyOnce("Version <7>");
+        assertThat(Files.readString(internals)).containsOnlyOnce("| server 1 | GC 3 | 12 |");
         assertThat(Files.readString(details))
                 .as("the scores and the chart stand only in the summary")
                 .contains("| " + ROW + " | Balsa | 1.5 |")

@@ -106,11 +106,14 @@ final class MovedClasses {
     /** Of several classes with one simple name, such as a class and its public adapter, the nearest is the same. */
     private String replacementFor(String name) {
         return Matcher.quoteReplacement(classes.getOrDefault(moduleAndName(name), List.of()).stream()
-                .max(Comparator.comparing(other -> commonPrefixLength(name, other)))
+                .min(Comparator.comparing((String other) -> -commonFolders(name, other))
+                        .thenComparing(String::length))
                 .orElse(name));
     }
 
-    private static int commonPrefixLength(String first, String second) {
-        return first.equals(second) ? first.length() : Arrays.mismatch(first.toCharArray(), second.toCharArray());
+    private static long commonFolders(String first, String second) {
+        return Stream.of(first.split("/", -1))
+                .filter(List.of(second.split("/", -1))::contains)
+                .count();
     }
 }

@@ -24,6 +24,7 @@ class MovedClassesTest {
         "raft/RaftNode lock/RaftNode, io.balsa.raft.RaftNode",
         "raft/node/RaftNode raft/old/RaftNode, io.balsa.raft.node.RaftNode",
         "raft/adapter/RaftNode raft/node/old/RaftNode raft/RaftNode, io.balsa.raft.node.old.RaftNode",
+        "raft/adapter/RaftNode raft/internal/node/RaftNode, io.balsa.raft.internal.node.RaftNode",
         "lock/RaftNode, io.balsa.raft.node.RaftNode",
     })
     void theEarlierBuildsColumnUsesItsOwnClasses(String classes, String expected, @TempDir Path directory)

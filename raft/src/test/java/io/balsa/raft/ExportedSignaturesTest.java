@@ -21,15 +21,50 @@ import org.junit.jupiter.api.Test;
 class ExportedSignaturesTest {
     /** The raw node with its ports, and types that the Javadoc hides. The manual calls none of these methods. */
     private static final Set<String> WITH_INTERNAL_SIGNATURES = Set.of(
-            "CallTracing",
-            "FailureCounts",
-            "Responses",
-            "MemoryUse",
-            "RaftClient",
-            "RaftHost",
-            "RaftNode",
-            "RoleListener",
-            "Transport");
+            "CallTracing.begin",
+            "FailureCounts.count",
+            "FailureCounts.reasonOf",
+            "MemoryUse.of",
+            "RaftClient.askAny",
+            "RaftClient.await",
+            "RaftClient.changeMembership",
+            "RaftClient.connector",
+            "RaftClient.propose",
+            "RaftClient.proposeUpkeep",
+            "RaftClient.read",
+            "RaftClient.service",
+            "RaftClient.timer",
+            "RaftClient.transferLeadership",
+            "RaftClient.watch",
+            "RaftHost.<init>",
+            "RaftHost.slot",
+            "RaftNode.changeMembership",
+            "RaftNode.clock",
+            "RaftNode.dutyRunner",
+            "RaftNode.envelopes",
+            "RaftNode.followLeadership",
+            "RaftNode.hardState",
+            "RaftNode.knownMembers",
+            "RaftNode.log",
+            "RaftNode.memberCommands",
+            "RaftNode.memory",
+            "RaftNode.monitor",
+            "RaftNode.peerDirectory",
+            "RaftNode.propose",
+            "RaftNode.read",
+            "RaftNode.snapshots",
+            "RaftNode.submit",
+            "RaftNode.submitAll",
+            "RaftNode.transferLeadership",
+            "RaftNode.wrapDutyRunner",
+            "Responses.take",
+            "RoleListener.onRoleChange",
+            "Transport.identification",
+            "Transport.obstacle",
+            "Transport.onDamage",
+            "Transport.onMessage",
+            "Transport.onRefused",
+            "Transport.send");
 
     @Test
     void publicSignaturesUseOnlyExportedTypes() throws IOException {
@@ -53,7 +88,8 @@ class ExportedSignaturesTest {
                                 .filter(method -> !method.getModifiers().contains(JavaModifier.BRIDGE))
                                 .filter(method ->
                                         method.getAllInvolvedRawTypes().stream().anyMatch(isHidden))
-                                .map(method -> method.getOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+                                .map(method -> method.getOwner().getName().replaceAll(".*\\.|\\$.*", "") + "."
+                                        + method.getName())
                                 .distinct())
                 .containsExactlyInAnyOrderElementsOf(WITH_INTERNAL_SIGNATURES);
     }

@@ -31,9 +31,9 @@ class MixedClientsIT {
     private static final String NEXT_LEADER =
             """
             import io.balsa.raft.core.NodeId;
-            import io.balsa.raft.internal.health.NextLeader;
-            import io.balsa.raft.internal.network.client.*;
-            import io.balsa.raft.port.*;
+            import %1$s.health.NextLeader;
+            import %1$s.network.client.*;
+            import %1$s.port.*;
             import java.util.Optional;
             public class AskForLeader {
                 public static void main(String[] args) {
@@ -135,8 +135,9 @@ class MixedClientsIT {
         awaitLeaderAt(follower);
         String[] arguments = {cluster.address(cluster.awaitLeader()), cluster.address(follower), follower};
         String addressType = areServersOld ? HostAndPort.class.getName() : "io.balsa.raft.adapter.HostAndPort";
-        Path source = Files.writeString(
-                directory.resolve("AskForLeader.java"), "import " + addressType + ";\n" + NEXT_LEADER);
+        String program = NEXT_LEADER.formatted(areServersOld ? "io.balsa.raft.internal" : "io.balsa.raft");
+        Path source =
+                Files.writeString(directory.resolve("AskForLeader.java"), "import " + addressType + ";\n" + program);
 
         if (areServersOld) {
             ReleasedProgram.compile(source, directory).run(arguments);

@@ -140,7 +140,8 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         } else if (name.equals(SUMMARY)) {
             content = SummaryTables.detailed(figures) + run + " " + machine + chart(page, name);
         } else if (name.equals(COMPARISON) && page.endsWith("benchmarks.md")) {
-            content = Tables.details(figures).markdown(false) + findings;
+            content = Tables.details(figures).markdown(false)
+                    + Tables.findings(figures).markdown(false);
         } else {
             content = chart(page, name) + Tables.results(figures).markdown(false) + findings;
         }
@@ -150,7 +151,8 @@ public record Report(String section, Figures figures, Map<String, String> facts)
             Table profile = Tables.processes(
                     figures,
                     (row, column) -> column.equals(Figures.BALSA) && row.matches("(free lock|registration|lease).*"));
-            replace(internals, fill(Files.readString(internals), "profile", profile.markdown(false)));
+            String text = fill(Files.readString(internals), "products", factList());
+            replace(internals, fill(text, "profile", profile.markdown(false)));
         }
     }
 

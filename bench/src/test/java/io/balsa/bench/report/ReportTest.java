@@ -325,8 +325,9 @@ class ReportTest {
         assertThat(Files.readString(manual))
                 .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
                 .contains(Tables.MARKS, "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
-        assertThat(Files.readString(details)).containsOnlyOnce("Version <7>");
-        assertThat(Files.readString(internals)).containsOnlyOnce("| server 1 | GC 3 | 12 |");
+        assertThat(Files.readString(internals))
+                .containsOnlyOnce("Version <7>")
+                .containsOnlyOnce("| server 1 | GC 3 | 12 |");
         assertThat(Files.readString(details))
                 .as("the scores and the chart stand only in the summary")
                 .contains("| " + ROW + " | Balsa | 1.5 |")

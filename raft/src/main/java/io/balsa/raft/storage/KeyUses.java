@@ -26,6 +26,8 @@ public record KeyUses(List<Use> uses) {
      *
      * @param key its id, or {@link #NONE}
      * @param lastIndex the last entry of the log when the next key was first used, or {@link #OPEN}
+     *
+     * @hidden
      */
     public record Use(String key, long lastIndex) {
         /** No end is known. */

@@ -64,7 +64,11 @@ public final class MapReplica {
     private long nextDigestMillis;
     private boolean isFlushDue;
 
-    /** A message to a member. */
+    /**
+     * A message to a member.
+     *
+     * @hidden
+     */
     public record Outgoing(NodeId to, MapMessage message) {}
 
     /** An empty copy. */

@@ -12,7 +12,7 @@
  * <tr><th>Section of the paper or the thesis<th>Class
  * <tr><td>Leader election (5.2, 5.4.1), pre-vote (thesis, 9.6)<td>{@code Election}
  * <tr><td>Log replication (5.3), commitment (5.4.2)<td>{@code Replication}, {@code Progress}, {@code Follower}, {@code RaftLog}
- * <tr><td>Membership changes (6; thesis, 4)<td>{@code MembershipChanger}, {@code Configuration}, {@code Quorum}
+ * <tr><td>Membership changes (6; thesis, 4)<td>{@code MembershipChanger}, {@code NextConfiguration}, {@code Quorum}
  * <tr><td>Leadership transfer (thesis, 3.10)<td>{@code LeadershipTransfer}
  * <tr><td>Linearizable reads (8; thesis, 6.4)<td>{@code ReadIndexQueue}, {@code FollowerReads}, {@code LeaderLease}
  * </table>

@@ -1,2 +1,2 @@
-/** The rules for service instances and their health checks, which sessions and service discovery share. Not API. */
+/** The rules for service instances and their health checks, which sessions and service discovery share. */
 package io.balsa.statemachine.internal.services;

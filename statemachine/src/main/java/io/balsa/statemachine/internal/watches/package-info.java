@@ -1,2 +1,2 @@
-/** What the watches of sessions and of service discovery share. Not API. */
+/** What the watches of sessions and of service discovery share. */
 package io.balsa.statemachine.internal.watches;

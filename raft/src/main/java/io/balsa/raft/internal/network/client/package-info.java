@@ -1,7 +1,7 @@
 /**
  * A client's side of its connections to servers. Servers use it too, to forward requests. Begin with
  * {@link NettyRaftService}, which sends the requests for one server. Finding the leader and retrying belong to {@code
- * io.balsa.raft.client}.
+ * internal.client.engine}.
  *
  * <table>
  * <caption>Where to find what</caption>

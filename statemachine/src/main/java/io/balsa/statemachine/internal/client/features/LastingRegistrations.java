@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
  * The service instances that an application has registered. After a lost session they are registered again in the next one.
  * An instance that another client has registered stays with that client, and is registered again once that client gives
  * it up or its session ends. An instance that another client has deregistered stays removed until the application
- * registers it anew. Owned by the loop.
+ * registers it again. Owned by the loop.
  */
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -1,6 +1,6 @@
 package io.balsa.cap;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.balsa.cap;
 
-import io.balsa.cap.internal.gossip.GossipNode;
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.internal.gossip.MapRecovery;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;

@@ -1,7 +1,7 @@
 package io.balsa.cap;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -6,7 +6,7 @@ import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Replica;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -11,9 +11,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.balsa.raft.internal.port.Backoff;
-import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.internal.port.NettyVersions;
 import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.stream.Stream;
 

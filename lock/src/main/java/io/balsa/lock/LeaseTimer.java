@@ -1,6 +1,6 @@
 package io.balsa.lock;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.Executor;
 
 /** The clock, timer and executors of leases. Tests replace it. */

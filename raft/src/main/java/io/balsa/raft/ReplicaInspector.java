@@ -6,7 +6,7 @@ import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.network.server.GroupSummary;
 import io.balsa.raft.internal.network.wire.ClientPurpose;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;

@@ -226,6 +226,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule STORAGE_IS_LAYERED = layered(
             INTERNAL + ".storage",
+            "",
             ".files",
             ".encryption",
             ".metadata",

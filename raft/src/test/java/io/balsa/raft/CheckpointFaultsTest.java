@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.ReadConsistency;
 import java.io.IOException;

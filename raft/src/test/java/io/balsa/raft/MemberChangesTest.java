@@ -8,7 +8,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.engine.MemberChanges;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

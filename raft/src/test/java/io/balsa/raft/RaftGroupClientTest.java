@@ -13,7 +13,7 @@ import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.tls.TestCertificates;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TlsOptions;
 import java.io.DataInput;

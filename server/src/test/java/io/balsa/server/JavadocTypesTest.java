@@ -29,9 +29,11 @@ class JavadocTypesTest {
 
     /** They can't leave a package of the API, and their tag says why. */
     private static final Set<String> HIDDEN = Set.of(
+            "io.balsa.cap.gossip.GossipNode",
             "io.balsa.cap.gossip.core.MapReplica",
             "io.balsa.raft.LocalGroup",
             "io.balsa.raft.client.CallTracing",
+            "io.balsa.raft.port.Clock",
             "io.balsa.raft.storage.DataEncryption",
             "io.balsa.raft.storage.KeyUses",
             "io.balsa.raft.tls.PemFiles",

@@ -16,7 +16,7 @@ import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessEvent;

@@ -1,7 +1,7 @@
 package io.balsa.statemachine;
 
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 

@@ -9,7 +9,7 @@ import io.balsa.raft.internal.network.wire.ClientCodec;
 import io.balsa.raft.internal.network.wire.MalformedFrameException;
 import io.balsa.raft.internal.network.wire.PeerCodec;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;

@@ -1,8 +1,8 @@
 package io.balsa.cap.map;
 
 import io.balsa.cap.gossip.Copies;
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.internal.gossip.GossipMap;
-import io.balsa.cap.internal.gossip.GossipNode;
 import io.balsa.statemachine.session.Registration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.cap.map;
 
 import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.internal.gossip.GossipNode;
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.internal.gossip.GossipTransport;
 import io.balsa.cap.internal.gossip.MapMembers;
 import io.balsa.raft.core.NodeId;

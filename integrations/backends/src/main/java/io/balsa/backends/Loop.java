@@ -1,7 +1,7 @@
 package io.balsa.backends;
 
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.Executor;
 
 /**

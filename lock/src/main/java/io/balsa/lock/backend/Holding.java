@@ -1,7 +1,7 @@
 package io.balsa.lock.backend;
 
 import io.balsa.raft.internal.client.Durations;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.statemachine.session.LockGrant;
 import java.time.Duration;
 import java.util.Objects;

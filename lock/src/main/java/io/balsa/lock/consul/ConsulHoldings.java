@@ -4,7 +4,7 @@ import io.balsa.backends.consul.ConsulFailures;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.List;

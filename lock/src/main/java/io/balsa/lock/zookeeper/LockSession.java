@@ -3,7 +3,7 @@ package io.balsa.lock.zookeeper;
 import io.balsa.backends.zookeeper.Failures;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.statemachine.session.LockGrant;
 import java.util.ArrayDeque;
 import java.util.Deque;

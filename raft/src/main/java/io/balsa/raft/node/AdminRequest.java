@@ -2,7 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 
 /** A change of membership or a transfer of leadership on its way through the node. */
 final class AdminRequest extends Request {

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

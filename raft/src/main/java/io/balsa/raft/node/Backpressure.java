@@ -4,7 +4,7 @@ import io.balsa.raft.internal.core.Entries;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.node.durability.LogWriter;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

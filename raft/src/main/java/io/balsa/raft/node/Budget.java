@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.internal.core.Invariant;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the unanswered requests of one kind, in count and in bytes. Thread-safe. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 
 /** A request of the application that embeds the node. Its future is completed on the application's executor. */
 final class Callback extends Request {

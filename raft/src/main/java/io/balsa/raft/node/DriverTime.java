@@ -2,7 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.platform.threads.SharedTaskRunner;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -16,7 +16,7 @@ import io.balsa.raft.internal.health.Part;
 import io.balsa.raft.internal.health.Reading;
 import io.balsa.raft.internal.health.ZoneRule;
 import io.balsa.raft.internal.node.handoff.Observed;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeState;

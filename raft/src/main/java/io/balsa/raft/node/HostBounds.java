@@ -3,7 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.platform.threads.TaskSlot;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.RaftCore;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
 import java.time.Duration;

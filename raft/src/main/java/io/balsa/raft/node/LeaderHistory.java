@@ -2,8 +2,8 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Ready;
-import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.port.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

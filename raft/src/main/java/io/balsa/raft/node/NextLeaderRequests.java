@@ -3,7 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.ArrayDeque;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.CommandTrace;
 import io.balsa.raft.internal.port.RequestTrace;
+import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -5,7 +5,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

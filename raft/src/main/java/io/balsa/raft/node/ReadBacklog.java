@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.internal.port.ClientResponse;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.core.Ready;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.Watcher;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;

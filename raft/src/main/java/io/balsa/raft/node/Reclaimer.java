@@ -2,7 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.internal.platform.threads.Signal;
 import io.balsa.raft.internal.platform.threads.Task;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

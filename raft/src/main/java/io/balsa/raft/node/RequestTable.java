@@ -1,6 +1,6 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.CommandEnvelope;
+import io.balsa.raft.port.ClientResponse;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

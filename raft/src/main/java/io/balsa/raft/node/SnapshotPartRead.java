@@ -1,7 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 
 /** A client's request for a part of a snapshot, on its way through the node. */
 final class SnapshotPartRead extends Request {

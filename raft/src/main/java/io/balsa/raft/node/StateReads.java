@@ -2,9 +2,9 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.internal.health.Activities;
 import io.balsa.raft.internal.health.Part;
-import io.balsa.raft.internal.port.ClientResponse;
-import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.internal.state.hosted.HostedMachine;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
 import java.util.ArrayList;
 import java.util.Collections;

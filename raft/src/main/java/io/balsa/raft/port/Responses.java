@@ -1,6 +1,5 @@
 package io.balsa.raft.port;
 
-import io.balsa.raft.internal.port.ClientResponse;
 import java.util.List;
 
 /**

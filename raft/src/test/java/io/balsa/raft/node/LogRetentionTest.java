@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.memory.MemoryLogStorage;
 import io.balsa.raft.internal.memory.MemorySnapshotStorage;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

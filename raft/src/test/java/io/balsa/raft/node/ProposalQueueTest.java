@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.health.ApplyCost;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RequestTrace;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

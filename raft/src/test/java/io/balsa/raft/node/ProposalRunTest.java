@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.internal.core.CoreOptions;
 import io.balsa.raft.internal.memory.MemoryLogStorage;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import java.util.Collections;
 import java.util.List;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.platform.threads.Task;
 import io.balsa.raft.internal.platform.threads.TaskSlot;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

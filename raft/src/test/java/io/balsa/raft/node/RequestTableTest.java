@@ -3,7 +3,7 @@ package io.balsa.raft.node;
 import static io.balsa.raft.node.TestMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

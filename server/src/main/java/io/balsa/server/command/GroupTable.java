@@ -6,7 +6,7 @@ import io.balsa.raft.internal.hosts.catalog.HostService;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.network.server.GroupSummary;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonObject;

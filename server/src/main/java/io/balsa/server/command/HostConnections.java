@@ -7,7 +7,7 @@ import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.io.IOException;

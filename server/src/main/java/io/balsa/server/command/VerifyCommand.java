@@ -2,7 +2,7 @@ package io.balsa.server.command;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.group.verify.VerifyRequests;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Verification;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;

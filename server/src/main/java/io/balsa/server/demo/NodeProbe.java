@@ -5,7 +5,7 @@ import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.balsa.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.OneNode;

@@ -31,6 +31,7 @@ class MixedClientsIT {
     private static final String NEXT_LEADER =
             """
             import io.balsa.raft.core.NodeId;
+            import io.balsa.raft.port.ClientResponse;
             import %1$s.health.NextLeader;
             import %1$s.network.client.*;
             import %1$s.port.*;

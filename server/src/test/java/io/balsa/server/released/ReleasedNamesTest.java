@@ -3,7 +3,7 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.health.ApplyCost;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.balsa.statemachine.node;
 
 import io.balsa.raft.internal.group.verify.Verifier;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.KeepAlive;
 import java.util.concurrent.CompletableFuture;

@@ -2,11 +2,11 @@ package io.balsa.statemachine.node;
 
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.RequestTrace;
 import io.balsa.raft.internal.port.Watcher;
 import io.balsa.raft.internal.storage.files.PrivateFiles;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.access.AccessRules;
 import io.balsa.statemachine.internal.proto.GetSession;

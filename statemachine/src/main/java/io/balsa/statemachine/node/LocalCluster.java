@@ -4,7 +4,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.local.LocalNodes;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.statemachine.internal.proto.CloseSession;
 import io.balsa.statemachine.internal.proto.Command;

@@ -2,7 +2,7 @@ package io.balsa.statemachine.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.ListLocks;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.internal.client.Durations;
-import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.raft.port.Clock;
 import java.time.Duration;
 import java.util.Objects;
 

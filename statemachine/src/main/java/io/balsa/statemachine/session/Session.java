@@ -211,7 +211,7 @@ public interface Session extends TransactionClient, AutoCloseable {
 
     /**
      * The clock by which this session and its locks end, and timers that go by it, for libraries and for {@link
-     * LockGrant#remaining(io.balsa.raft.internal.port.Clock)}. It is the clock of this process, except in some tests.
+     * LockGrant#remaining(io.balsa.raft.port.Clock)}. It is the clock of this process, except in some tests.
      */
     default ClientMachine machine() {
         return ClientMachine.here();

@@ -1,7 +1,7 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.internal.client.ClientMachine;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.Executor;
 
 /**

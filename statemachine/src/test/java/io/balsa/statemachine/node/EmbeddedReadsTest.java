@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Session;

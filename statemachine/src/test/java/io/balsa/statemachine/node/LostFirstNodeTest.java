@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.LocalPorts;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;

@@ -8,8 +8,8 @@ import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.testrules.TestTimeouts;

@@ -3,7 +3,7 @@ package io.balsa.statemachine.session;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.proto.Result;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.ClientSession;
 import io.balsa.statemachine.internal.client.engine.Operation;

@@ -3,7 +3,7 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.ClientSession;
 import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.proto.SessionOpened;

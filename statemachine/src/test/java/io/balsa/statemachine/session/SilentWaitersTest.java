@@ -2,8 +2,8 @@ package io.balsa.statemachine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.ClientSession;
 import java.time.Duration;
 import java.util.Optional;

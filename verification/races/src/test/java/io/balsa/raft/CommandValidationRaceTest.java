@@ -5,8 +5,8 @@ import io.balsa.races.Threads;
 import io.balsa.raft.internal.group.workers.StateSlot;
 import io.balsa.raft.internal.health.ValidatorProbe;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,7 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.statemachine.session.SessionRuntime;
 import java.time.Duration;
 import java.util.SplittableRandom;

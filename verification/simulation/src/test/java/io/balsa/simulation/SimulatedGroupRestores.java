@@ -10,7 +10,7 @@ import io.balsa.raft.internal.hosts.catalog.GroupDefinition;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.hosts.catalog.Incarnation;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.simulation.SimulatedBackup.Flaw;
 import io.balsa.simulation.SimulatedHost.Server;
 import io.balsa.simulation.internal.world.InvariantBroken;

@@ -6,7 +6,7 @@ import static io.balsa.simulation.HostNetwork.IDS;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.Trace;
 import io.balsa.simulation.internal.world.World;

@@ -1,8 +1,8 @@
 package io.balsa.testing;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -9,28 +9,28 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Runs code of the application that waits for answers, away from the driver's thread. Usually one thread runs all that came together, which
  * is quicker than a task for each. If a callback blocks, the next call of {@link #run} gives the rest to another thread.
  */
-final class Callbacks implements AutoCloseable {
+public final class Callbacks implements AutoCloseable {
     private static final Log LOG = Log.of(Callbacks.class);
 
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final ApplicationThreads threads;
 
-    Callbacks(String name) {
+    public Callbacks(String name) {
         threads = new ApplicationThreads(name + "-callback");
     }
 
     /** Takes a callback for the next {@link #run}. */
-    void add(Runnable callback) {
+    public void add(Runnable callback) {
         waiting.add(callback);
     }
 
     /** Whether {@link #run} is to be called again soon. */
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
     /** Lets another thread run what waits. */
-    void run() {
+    public void run() {
         if (isWaiting()) {
             threads.execute(this::runWaiting);
         }

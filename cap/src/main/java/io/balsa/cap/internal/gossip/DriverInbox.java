@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The work that waits for the driver's thread. Requests of the application and messages of other nodes have bounds of their own, so that
  * neither crowds out the other.
  */
-final class DriverInbox {
+public final class DriverInbox {
     private static final int MAX_REQUESTS = 16_384;
     /** The heap of a waiting message besides its bytes. */
     private static final int OVERHEAD_BYTES = 96;
@@ -21,7 +21,7 @@ final class DriverInbox {
     private final AtomicLong messageBytes = new AtomicLong();
     private volatile boolean isClosed;
 
-    DriverInbox(MapMemory memory) {
+    public DriverInbox(MapMemory memory) {
         this.memory = memory;
     }
 
@@ -38,7 +38,7 @@ final class DriverInbox {
     }
 
     /** Takes a message of another node; false if too much waits. */
-    boolean message(Runnable message, int length) {
+    public boolean message(Runnable message, int length) {
         long bytes = (long) length + OVERHEAD_BYTES;
         if (messageBytes.addAndGet(bytes) > memory.maxMessageBytes()) {
             messageBytes.addAndGet(-bytes);
@@ -53,7 +53,7 @@ final class DriverInbox {
     }
 
     /** Takes work that comes seldom. */
-    void always(Runnable task) {
+    public void always(Runnable task) {
         add(task);
     }
 
@@ -67,7 +67,7 @@ final class DriverInbox {
     }
 
     /** Runs the tasks that wait, or waits for the first. */
-    void runSome(long waitNanos, int most) {
+    public void runSome(long waitNanos, int most) {
         try {
             Runnable task = waitNanos > 0 ? tasks.poll(waitNanos, TimeUnit.NANOSECONDS) : tasks.poll();
             for (int i = 1; task != null; i++) {
@@ -81,7 +81,7 @@ final class DriverInbox {
     }
 
     /** Tasks that come from now on run on the threads that bring them. They find that all maps have ended. */
-    void close() {
+    public void close() {
         isClosed = true;
         runRest();
     }

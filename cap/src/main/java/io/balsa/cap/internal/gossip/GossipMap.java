@@ -2,6 +2,7 @@ package io.balsa.cap.internal.gossip;
 
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.MergeStrategy;
@@ -68,7 +69,7 @@ public final class GossipMap {
     private long unsentBytes;
     private long nextWarningNanos = startNanos;
 
-    GossipMap(
+    public GossipMap(
             String name,
             MapNames names,
             MapOptions options,
@@ -101,7 +102,7 @@ public final class GossipMap {
         return run;
     }
 
-    MergeStrategy strategy() {
+    public MergeStrategy strategy() {
         return options.strategy();
     }
 
@@ -182,7 +183,7 @@ public final class GossipMap {
     }
 
     /** Completes when this node has what these members have now, and they have what it has. */
-    CompletableFuture<Void> exchange(Set<NodeId> others) {
+    public CompletableFuture<Void> exchange(Set<NodeId> others) {
         return request(future -> {
             if (node.reachable().containsAll(others)) {
                 pending.addExchange(others, future, deadlineNanos());
@@ -193,18 +194,18 @@ public final class GossipMap {
     }
 
     /** Fetches all that another member has, as soon as one can be reached. */
-    void takeAll() {
+    public void takeAll() {
         isTakingAll = true;
         node.inbox().always(replica::takeAll);
     }
 
     /** Whether {@link #takeAll} has not come to its end. */
-    boolean isTakingAll() {
+    public boolean isTakingAll() {
         return isTakingAll;
     }
 
     /** See {@link MapReplica#isIncomplete}. */
-    boolean isIncomplete() {
+    public boolean isIncomplete() {
         return isIncomplete;
     }
 
@@ -361,39 +362,39 @@ public final class GossipMap {
     }
 
     /** How often {@link #tick} is to be called. */
-    long tickNanos() {
+    public long tickNanos() {
         return TimeUnit.MILLISECONDS.toNanos(options.intervalMillis()) / 4;
     }
 
-    void setMembers(Set<NodeId> members, Set<NodeId> former) {
+    public void setMembers(Set<NodeId> members, Set<NodeId> former) {
         replica.setMembers(members);
         replica.setFormer(former);
         pending.setMembers(members.size());
         hasMembers = true;
     }
 
-    void connected(NodeId peer) {
+    public void connected(NodeId peer) {
         departed.forget(peer);
         replica.connected(peer);
         silent.connected(peer);
     }
 
-    void disconnected(NodeId peer) {
+    public void disconnected(NodeId peer) {
         departed.forget(peer);
         replica.disconnected(peer);
         silent.disconnected(peer);
     }
 
-    Optional<MapMessage> decode(NodeId from, byte[] bytes) throws MalformedMessageException {
+    public Optional<MapMessage> decode(NodeId from, byte[] bytes) throws MalformedMessageException {
         return MapCodec.decode(bytes, from, departed);
     }
 
-    void receive(NodeId from, MapMessage message) {
+    public void receive(NodeId from, MapMessage message) {
         replica.receive(from, message);
         silent.heard(from);
     }
 
-    void tick(long nanos) {
+    public void tick(long nanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(nanos - startNanos);
         replica.tick(millis);
         silent.tick(millis);
@@ -402,12 +403,12 @@ public final class GossipMap {
     }
 
     /** Whether requests wait for other members. */
-    boolean isAwaited() {
+    public boolean isAwaited() {
         return isAwaited;
     }
 
     /** Shows what changed, sends what is to be sent, and answers requests. */
-    void finishRound() {
+    public void finishRound() {
         // Listeners may change the map in turn.
         for (Set<String> keys = replica.takeChanges(); !keys.isEmpty(); keys = replica.takeChanges()) {
             show(keys);
@@ -453,7 +454,7 @@ public final class GossipMap {
         }
     }
 
-    void end(String reason) {
+    public void end(String reason) {
         pending.end(reason);
         node.memory().add(-bytes);
     }

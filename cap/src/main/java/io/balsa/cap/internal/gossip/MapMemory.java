@@ -1,5 +1,6 @@
 package io.balsa.cap.internal.gossip;
 
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.MemoryBudget.Use;
 import io.balsa.raft.internal.port.MemoryShare;
@@ -11,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * Charges the maps of a {@link GossipNode} to the node's memory budget, and decides how far they may grow. They share the limit of the
  * replicated state. Thread-safe.
  */
-final class MapMemory {
+public final class MapMemory {
     /** The service registry may exceed the limit of the state by this fraction of it. */
     private static final int RESERVE_DIVISOR = 32;
 
@@ -23,14 +24,14 @@ final class MapMemory {
     private final MemoryShare maps;
     private final MemoryShare state;
 
-    MapMemory(MemoryBudget budget) {
+    public MapMemory(MemoryBudget budget) {
         this.budget = budget;
         this.maps = budget.share(Use.MAPS);
         this.state = budget.share(Use.STATE);
     }
 
     /** Charges bytes that are held already, or releases them if the number is negative. */
-    void add(long bytes) {
+    public void add(long bytes) {
         if (bytes >= 0) {
             maps.charge(bytes);
         } else {
@@ -39,7 +40,7 @@ final class MapMemory {
     }
 
     /** The largest message of a member, and also the most bytes of messages that may wait. */
-    int maxMessageBytes() {
+    public int maxMessageBytes() {
         return (int) Math.min(MAX_MESSAGE_BYTES, Math.max(MIN_MESSAGE_BYTES, budget.heapBytes() / MESSAGE_DIVISOR));
     }
 
@@ -83,7 +84,7 @@ final class MapMemory {
     }
 
     /** Has the node's status report it while a map lacks writes of other members. */
-    void trackCopy(BooleanSupplier isIncomplete) {
+    public void trackCopy(BooleanSupplier isIncomplete) {
         maps.trackCopy(isIncomplete);
     }
 

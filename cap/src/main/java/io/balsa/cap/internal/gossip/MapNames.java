@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  */
 public record MapNames(String map, UnaryOperator<String> entry) {
     /** The names of a map that users know by its name and keys. */
-    static MapNames of(String map) {
+    public static MapNames of(String map) {
         return new MapNames("the map '" + map + "'", key -> "'" + key + "' in map '" + map + "'");
     }
 }

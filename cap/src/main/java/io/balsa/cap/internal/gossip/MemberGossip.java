@@ -1,5 +1,6 @@
 package io.balsa.cap.internal.gossip;
 
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberMessages;
 

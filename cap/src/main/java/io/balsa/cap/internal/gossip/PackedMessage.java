@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param sizeBytes before its compression
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record PackedMessage(MapPacket.Compression compression, int sizeBytes, byte[] data) {
+public record PackedMessage(MapPacket.Compression compression, int sizeBytes, byte[] data) {
     /** Below this size, in bytes, compression gains nothing. */
     private static final int MIN_BYTES = 256;
 
@@ -26,8 +26,8 @@ record PackedMessage(MapPacket.Compression compression, int sizeBytes, byte[] da
         private static final Packing PACKING = new Lz4Packing();
     }
 
-    /** @throws IllegalStateException if the application has no library for the algorithm */
-    static void requireLibrary(Algorithm algorithm) {
+    /** Throws an {@link IllegalStateException} if the application has no library for the algorithm. */
+    public static void requireLibrary(Algorithm algorithm) {
         if (algorithm != Algorithm.NONE) {
             try {
                 Objects.requireNonNull(packing(algorithm));
@@ -54,7 +54,7 @@ record PackedMessage(MapPacket.Compression compression, int sizeBytes, byte[] da
     }
 
     /** The message as it was before. */
-    byte[] unpack() throws MalformedMessageException {
+    public byte[] unpack() throws MalformedMessageException {
         if (compression == MapPacket.Compression.UNRECOGNIZED) {
             throw new MalformedMessageException("a compression that this version does not know");
         }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Cuts large messages into pieces, so that they do not hold up others on the way, and puts them together again. Not thread-safe. */
-final class Packets {
+public final class Packets {
     /** In the order of their codes, which are part of the protocol: a new one comes last. */
     private static final List<MergeStrategy> STRATEGIES_BY_CODE =
             List.of(MergeStrategy.LAST_WRITE_WINS, MergeStrategy.VERSION_VECTOR, MergeStrategy.CONFLICT_FREE);
@@ -27,7 +27,7 @@ final class Packets {
      *
      * @param isTooLarge whether this node has no capacity for it; its data is empty then
      */
-    record Arrived(String map, MergeStrategy strategy, PackedMessage message, boolean isTooLarge) {}
+    public record Arrived(String map, MergeStrategy strategy, PackedMessage message, boolean isTooLarge) {}
 
     /** The pieces of a message that came so far. */
     private static final class Incomplete {
@@ -51,13 +51,13 @@ final class Packets {
      * @param maxBytes the largest piece
      * @param maxMessageBytes the largest message that is taken, before and after its compression
      */
-    Packets(int maxBytes, int maxMessageBytes) {
+    public Packets(int maxBytes, int maxMessageBytes) {
         this.maxMessageBytes = maxMessageBytes;
         pieceBytes = maxBytes - HEADER_BYTES;
     }
 
     /** The pieces of a message, to be sent one after the other. */
-    List<byte[]> cut(String map, MergeStrategy strategy, PackedMessage message) {
+    public List<byte[]> cut(String map, MergeStrategy strategy, PackedMessage message) {
         byte[] data = message.data();
         int pieces = Math.max(1, (data.length + pieceBytes - 1) / pieceBytes);
         long number = ++sent;
@@ -85,7 +85,7 @@ final class Packets {
      *
      * @return the message, if this was its last piece and none was lost
      */
-    Optional<Arrived> take(NodeId from, byte[] bytes) throws MalformedMessageException {
+    public Optional<Arrived> take(NodeId from, byte[] bytes) throws MalformedMessageException {
         MapPacket packet;
         try {
             packet = MapPacket.parseFrom(bytes);
@@ -150,12 +150,12 @@ final class Packets {
     }
 
     /** Forgets the pieces of a node that was disconnected. */
-    void forget(NodeId node) {
+    public void forget(NodeId node) {
         incomplete.remove(node);
     }
 
     /** The bytes of the messages that have not come whole yet. */
-    long incompleteBytes() {
+    public long incompleteBytes() {
         long bytes = 0;
         for (Incomplete message : incomplete.values()) {
             bytes += message.data.size();

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts dropped messages of other nodes, and logs the reason when it changes. Thread-safe. */
-final class PeerProblems {
+public final class PeerProblems {
     private static final Log LOG = Log.of(PeerProblems.class);
 
     private final NodeId self;
@@ -19,11 +19,11 @@ final class PeerProblems {
     private final Set<NodeId> otherClocks = ConcurrentHashMap.newKeySet();
     private final AtomicLong dropped = new AtomicLong();
 
-    PeerProblems(NodeId self) {
+    public PeerProblems(NodeId self) {
         this.self = self;
     }
 
-    void report(NodeId peer, String reason) {
+    public void report(NodeId peer, String reason) {
         dropped.incrementAndGet();
         if (!reason.equals(last.put(peer, reason))) {
             LOG.warn("{} drops messages of node {}: {}", self, peer, reason);
@@ -35,7 +35,7 @@ final class PeerProblems {
      *
      * @param aheadMillis how far it is ahead of this node's
      */
-    void compareClocks(NodeId peer, long aheadMillis) {
+    public void compareClocks(NodeId peer, long aheadMillis) {
         if (Math.abs(aheadMillis) <= MembersClock.MOST_APART_MILLIS) {
             otherClocks.remove(peer);
         } else if (otherClocks.add(peer)) {
@@ -49,7 +49,7 @@ final class PeerProblems {
         }
     }
 
-    long dropped() {
+    public long dropped() {
         return dropped.get();
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.cap.internal.gossip;
 
 import io.balsa.cap.gossip.Copies;
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.Replica;
 import io.balsa.raft.client.NotAppliedException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
+import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.raft.core.NodeId;
 import io.balsa.testrules.TestTimeouts;

@@ -2,7 +2,7 @@ package io.balsa.lock.internal.partition;
 
 import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionWorker;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.Optional;
 import java.util.function.Consumer;
 

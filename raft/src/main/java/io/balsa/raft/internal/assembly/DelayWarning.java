@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.assembly;
 
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.client;
 
-import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 

@@ -4,7 +4,7 @@ import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.platform.pools.ContextLoaders;
 import io.balsa.raft.internal.platform.pools.ThreadShortage;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;

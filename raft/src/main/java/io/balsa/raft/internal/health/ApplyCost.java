@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.health;
 
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.TimeUnit;
 
 /**

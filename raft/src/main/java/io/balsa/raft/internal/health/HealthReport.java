@@ -2,8 +2,8 @@ package io.balsa.raft.internal.health;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

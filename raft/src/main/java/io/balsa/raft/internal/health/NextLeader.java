@@ -2,7 +2,7 @@ package io.balsa.raft.internal.health;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;

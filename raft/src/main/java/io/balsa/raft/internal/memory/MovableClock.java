@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.memory;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 
 /**
  * The clock of one machine of a test. It goes on with real time, and the test can move it forward.

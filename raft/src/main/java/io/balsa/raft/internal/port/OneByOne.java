@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.port;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.port;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.port.Clock;
 import java.io.File;
 import java.time.Instant;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

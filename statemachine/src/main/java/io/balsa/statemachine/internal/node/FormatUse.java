@@ -1,8 +1,8 @@
 package io.balsa.statemachine.internal.node;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.UseFormat;
 import io.balsa.statemachine.internal.state.FormatVersions;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.MemoryBudget;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.state.FormatVersions;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.Optional;
 
 /** Asks the leader to change the group's members or to transfer its leadership. */

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.Watcher;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

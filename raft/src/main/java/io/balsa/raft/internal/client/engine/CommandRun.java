@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import java.util.ArrayList;
 import java.util.List;

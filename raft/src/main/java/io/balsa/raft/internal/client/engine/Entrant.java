@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.Executor;
 
 /** A command of a session, as its {@link CommandWindow} sees it. The window calls all methods in the loop, and exactly one of the last four. */

@@ -4,7 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

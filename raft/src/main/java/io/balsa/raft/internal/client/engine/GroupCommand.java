@@ -3,9 +3,9 @@ package io.balsa.raft.internal.client.engine;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.internal.state.sessions.SessionCommand.Outcome;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 

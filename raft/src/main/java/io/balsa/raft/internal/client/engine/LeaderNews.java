@@ -4,7 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -11,7 +11,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.client.BusyException;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.ProgressFuture;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.health.ApplyCost;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.group.verify;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 
 /** The markers of an application's group: commands of an unknown session, which reach the state only as time. */

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.hosts.backup;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;

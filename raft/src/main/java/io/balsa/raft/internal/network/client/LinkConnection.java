@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.network.client;
 
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 
 /**
  * One connection of a {@link ServerLink}: a TCP connection, or a simulated one. It delivers frames in order in both directions, and is not

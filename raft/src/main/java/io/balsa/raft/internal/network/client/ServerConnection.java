@@ -22,7 +22,7 @@ import io.balsa.raft.internal.network.wire.Scratch;
 import io.balsa.raft.internal.network.wire.ServerKind;
 import io.balsa.raft.internal.network.wire.SmallFrames;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -10,7 +10,7 @@ import io.balsa.raft.internal.network.proto.Hello;
 import io.balsa.raft.internal.network.wire.Handshake;
 import io.balsa.raft.internal.network.wire.ProtocolVersions;
 import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;

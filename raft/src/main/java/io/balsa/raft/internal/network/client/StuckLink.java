@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.network.client;
 
 import io.balsa.raft.internal.port.Backoff;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.network.server;
 import io.balsa.raft.internal.network.server.TieredShare.Tier;
 import io.balsa.raft.internal.network.wire.RequestKind;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.network.server;
 
 import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,7 @@ import io.balsa.raft.internal.network.wire.ClientCodec;
 import io.balsa.raft.internal.network.wire.CommonFrames;
 import io.balsa.raft.internal.network.wire.FrameBatch;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 
 /** Encodes a server's responses, and makes those that stand in for one that is missing or too large. */
 final class ResponseFrames {

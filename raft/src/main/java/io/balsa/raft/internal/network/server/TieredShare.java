@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.network.server;
 
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.MemoryShare;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.network.server;
 
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;

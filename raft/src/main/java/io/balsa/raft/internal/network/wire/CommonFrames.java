@@ -7,8 +7,8 @@ import com.google.protobuf.WireFormat;
 import io.balsa.raft.internal.network.proto.ClientRequestFrame;
 import io.balsa.raft.internal.network.proto.ClientResponseFrame;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RequestTrace;
+import io.balsa.raft.port.ClientResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.node.durability;
 
-import io.balsa.raft.internal.port.Clock;
 import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.port.Clock;
 import java.util.function.LongConsumer;
 
 /** Syncs a log, and tells listeners how long it took. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.node.gate;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.lang.reflect.Method;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

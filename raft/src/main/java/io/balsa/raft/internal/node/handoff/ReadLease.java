@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.node.handoff;
 
 import io.balsa.raft.internal.core.RaftCore;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.state.hosted;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 
 /** Where a node takes the reads of its own process. Thread-safe. */

@@ -9,7 +9,7 @@ import io.balsa.raft.internal.platform.threads.Signal;
 import io.balsa.raft.internal.platform.threads.Task;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.platform.threads.TaskSlot;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;

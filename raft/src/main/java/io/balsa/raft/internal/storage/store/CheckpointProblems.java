@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.store;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

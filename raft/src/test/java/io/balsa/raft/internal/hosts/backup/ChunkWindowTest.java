@@ -4,7 +4,7 @@ import static io.balsa.raft.internal.hosts.backup.ChunkWindow.MAX_CHUNK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -23,7 +23,7 @@ import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;

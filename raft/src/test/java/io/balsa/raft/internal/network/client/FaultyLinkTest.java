@@ -10,7 +10,7 @@ import io.balsa.raft.internal.network.server.NettyServiceServer;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;

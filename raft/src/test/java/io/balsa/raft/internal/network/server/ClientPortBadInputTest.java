@@ -17,7 +17,7 @@ import io.balsa.raft.internal.network.wire.ClientCodec;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.network.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

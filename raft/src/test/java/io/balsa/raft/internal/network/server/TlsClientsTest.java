@@ -18,7 +18,7 @@ import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.testrules.TestSeeds;
 import io.balsa.testrules.TestTimeouts;

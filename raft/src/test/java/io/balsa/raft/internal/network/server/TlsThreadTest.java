@@ -13,7 +13,7 @@ import io.balsa.raft.internal.network.tls.TestCertificates;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.testrules.TestTimeouts;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

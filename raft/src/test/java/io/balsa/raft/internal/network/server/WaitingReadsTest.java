@@ -3,9 +3,9 @@ package io.balsa.raft.internal.network.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.network.connection.Tls;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.MemoryShare;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

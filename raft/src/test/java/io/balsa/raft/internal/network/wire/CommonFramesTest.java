@@ -7,7 +7,7 @@ import io.balsa.raft.internal.network.RandomFrames;
 import io.balsa.raft.internal.network.proto.ClientRequestFrame;
 import io.balsa.raft.internal.network.proto.ClientResponseFrame;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.testrules.TestSeeds;
 import java.util.ArrayList;

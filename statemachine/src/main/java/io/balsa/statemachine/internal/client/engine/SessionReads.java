@@ -9,7 +9,7 @@ import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.Loop;
 import io.balsa.raft.internal.client.engine.ReadCall;
 import io.balsa.raft.internal.client.engine.SharedState;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.wire.Failures;

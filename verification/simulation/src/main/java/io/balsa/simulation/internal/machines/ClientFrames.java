@@ -3,7 +3,7 @@ package io.balsa.simulation.internal.machines;
 import io.balsa.raft.internal.network.wire.ClientCodec;
 import io.balsa.raft.internal.network.wire.MalformedFrameException;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 
 /** Converts requests and responses to the bytes that a connection carries, and back. */
 public final class ClientFrames {

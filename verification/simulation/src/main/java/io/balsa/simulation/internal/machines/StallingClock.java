@@ -1,6 +1,6 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.internal.port.Clock;
+import io.balsa.raft.port.Clock;
 import io.balsa.simulation.internal.world.World;
 import java.util.SplittableRandom;
 

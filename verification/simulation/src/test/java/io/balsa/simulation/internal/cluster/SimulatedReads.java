@@ -7,7 +7,7 @@ import static io.balsa.simulation.internal.cluster.ReadingCluster.submit;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.SimulationResult;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import static io.balsa.simulation.internal.cluster.ReadingCluster.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.core.RaftCore;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.Fault;

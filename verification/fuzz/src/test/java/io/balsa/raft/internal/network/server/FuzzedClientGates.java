@@ -10,8 +10,8 @@ import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.netty.channel.Channel;
 import java.util.concurrent.CompletableFuture;
 

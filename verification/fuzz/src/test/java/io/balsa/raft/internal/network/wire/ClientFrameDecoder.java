@@ -8,7 +8,7 @@ import io.balsa.raft.internal.network.RawInput;
 import io.balsa.raft.internal.network.proto.ClientRequestFrame;
 import io.balsa.raft.internal.network.proto.ClientResponseFrame;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.ClientResponse;
+import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

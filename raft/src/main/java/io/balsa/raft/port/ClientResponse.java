@@ -1,13 +1,11 @@
-package io.balsa.raft.internal.port;
+package io.balsa.raft.port;
 
-import io.balsa.raft.port.LeaderHint;
-import io.balsa.raft.port.NodeStatus;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The response to a {@link ClientRequest}. Its type says whether the request was applied, was certainly not applied, or has
- * an unknown outcome.
+ * The response to a request of a client. Its type says whether the request was applied, was certainly not applied, or
+ * has an unknown outcome.
  */
 public sealed interface ClientResponse {
     /**
@@ -26,7 +24,7 @@ public sealed interface ClientResponse {
      * The read was served.
      *
      * @param appliedIndex the last index that the server had applied at that time
-     * @param hasMore whether further answers can follow, for the {@link Watcher} of the read
+     * @param hasMore whether further answers can follow, for the {@code Watcher} of the read
      */
     record Answer(long appliedIndex, byte[] answer, boolean hasMore) implements ClientResponse {
         public Answer {
@@ -40,7 +38,7 @@ public sealed interface ClientResponse {
     }
 
     /**
-     * The response to {@link ClientRequest.Status}.
+     * The response to {@code ClientRequest.Status}.
      *
      * @param encrypts whether the server encrypts its data at rest; empty if it does not say
      */
@@ -51,7 +49,7 @@ public sealed interface ClientResponse {
     }
 
     /**
-     * The response to a {@link ClientRequest.SnapshotPart}.
+     * The response to a {@code ClientRequest.SnapshotPart}.
      *
      * @param index the last index whose effect is in the snapshot
      * @param sizeBytes the size of the whole snapshot
@@ -63,7 +61,9 @@ public sealed interface ClientResponse {
         }
     }
 
-    /** The leader's response to a {@link ClientRequest.ChangeMembership} or a {@link ClientRequest.TransferLeadership}. */
+    /**
+     * The leader's response to a {@code ClientRequest.ChangeMembership} or a {@code ClientRequest.TransferLeadership}.
+     */
     sealed interface Administered extends ClientResponse {}
 
     /** The membership change is committed, or another server leads. */

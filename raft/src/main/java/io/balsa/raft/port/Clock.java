@@ -1,6 +1,11 @@
-package io.balsa.raft.internal.port;
+package io.balsa.raft.port;
 
-/** Monotonic time. Raft never uses the wall clock, because the wall clock may jump. */
+/**
+ * Monotonic time. Raft never uses the wall clock, because the wall clock may jump.
+ *
+ * @hidden It stays in this package, since lock backends pass one to {@code Holding.remainingNanos}.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public interface Clock {
     /**
      * Nanoseconds since a fixed point. This time never goes back, and continues while the process is stopped. It may stand

@@ -1,8 +1,17 @@
-package io.balsa.cap.internal.gossip;
+package io.balsa.cap.gossip;
 
-import io.balsa.cap.gossip.Compression;
-import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.core.MapOptions;
+import io.balsa.cap.internal.gossip.Callbacks;
+import io.balsa.cap.internal.gossip.DriverInbox;
+import io.balsa.cap.internal.gossip.GossipMap;
+import io.balsa.cap.internal.gossip.GossipTransport;
+import io.balsa.cap.internal.gossip.MalformedMessageException;
+import io.balsa.cap.internal.gossip.MapMembers;
+import io.balsa.cap.internal.gossip.MapMemory;
+import io.balsa.cap.internal.gossip.MapNames;
+import io.balsa.cap.internal.gossip.PackedMessage;
+import io.balsa.cap.internal.gossip.Packets;
+import io.balsa.cap.internal.gossip.PeerProblems;
 import io.balsa.cap.internal.gossip.core.MapMessage;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
@@ -27,7 +36,10 @@ import java.util.function.ToLongFunction;
  * Keeps the maps of a process in step with those of the other members. One thread does all their work. Thread-safe.
  *
  * <p>Applications use {@link io.balsa.cap.map.EventualMaps}.
+ *
+ * @hidden It stays in this package, since applications pass it from {@code EventualMaps.node} to their manager.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class GossipNode implements AutoCloseable {
     private static final Log LOG = Log.of(GossipNode.class);
 
@@ -155,7 +167,7 @@ public final class GossipNode implements AutoCloseable {
     }
 
     /** Tells the maps if the members have changed. Only on the driver's thread. */
-    void followMembers() {
+    public void followMembers() {
         Set<NodeId> now = source.present();
         if (!now.equals(members)) {
             members = now;
@@ -222,7 +234,7 @@ public final class GossipNode implements AutoCloseable {
      *
      * @param apart members that are left out
      */
-    CompletableFuture<Void> agree(Set<NodeId> apart) {
+    public CompletableFuture<Void> agree(Set<NodeId> apart) {
         Set<NodeId> others = new TreeSet<>(members);
         others.remove(self());
         others.removeAll(apart);
@@ -231,12 +243,12 @@ public final class GossipNode implements AutoCloseable {
     }
 
     /** Has each map fetch all that another member has, as soon as one can be reached. */
-    void takeAll() {
+    public void takeAll() {
         maps.values().forEach(GossipMap::takeAll);
     }
 
     /** Whether {@link #takeAll} has not come to its end. */
-    boolean isTakingAll() {
+    public boolean isTakingAll() {
         return maps.values().stream().anyMatch(GossipMap::isTakingAll);
     }
 
@@ -276,35 +288,35 @@ public final class GossipNode implements AutoCloseable {
 
     // ---- for the maps ----------------------------------------------------------------------------------------------
 
-    void checkThread() {
+    public void checkThread() {
         if (Thread.currentThread() != thread) {
             throw new IllegalStateException("only the thread of the maps may do this, not " + Thread.currentThread());
         }
     }
 
-    DriverInbox inbox() {
+    public DriverInbox inbox() {
         return inbox;
     }
 
-    MapMemory memory() {
+    public MapMemory memory() {
         return memory;
     }
 
-    Callbacks callbacks() {
+    public Callbacks callbacks() {
         return callbacks;
     }
 
-    LongSupplier wallMillis() {
+    public LongSupplier wallMillis() {
         return wallMillis;
     }
 
     /** Why no request is taken any more; null while they are. */
-    String stopped() {
+    public String stopped() {
         return stopped;
     }
 
     /** Sends a message of a map that is already encoded. */
-    void send(GossipMap map, NodeId to, PackedMessage message) {
+    public void send(GossipMap map, NodeId to, PackedMessage message) {
         for (byte[] piece : packets.cut(map.name(), map.strategy(), message)) {
             if (!transport.send(to, piece)) {
                 return;
@@ -312,7 +324,7 @@ public final class GossipNode implements AutoCloseable {
         }
     }
 
-    Compression compression() {
+    public Compression compression() {
         return compression;
     }
 
@@ -358,7 +370,7 @@ public final class GossipNode implements AutoCloseable {
     }
 
     /** Tells the maps of connections that were made, lost or replaced. */
-    void followConnections() {
+    public void followConnections() {
         if (followed.equals(connections)) {
             return;
         }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyValue;
@@ -18,6 +19,7 @@ import io.balsa.statemachine.session.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +48,12 @@ record ExpectedState(Map<String, Object> json) {
     }
 
     SessionOptions options(String role) {
+        return options(role, Optional.empty());
+    }
+
+    private SessionOptions options(String role, Optional<TlsOptions> tls) {
         SessionOptions.Builder patient = SessionOptions.builder().requestTimeout(Duration.ofMinutes(2));
+        tls.ifPresent(patient::tls);
         login(role).ifPresent(login -> patient.credentials(Credentials.password(login.get(0), login.get(1))));
         return patient.build();
     }
@@ -142,9 +149,10 @@ record ExpectedState(Map<String, Object> json) {
     }
 
     /** Checks the state of one of {@link Release#withThreeServers}. */
-    void assertServer(String address) {
-        try (Session session = connect(address, "administrator");
-                StateClient client = StateClient.connect(address, options("administrator"))) {
+    void assertServer(String address, Optional<TlsOptions> tls) {
+        SessionOptions options = options("administrator", tls);
+        try (Session session = Session.connect(address, options);
+                StateClient client = StateClient.connect(address, options)) {
             assertKeys(session, false);
             part("keys").forEach((key, value) -> await().untilAsserted(() -> assertThat(
                             session.keyValues().get(key, ReadConsistency.LOCAL).map(KeyValue::text))
@@ -158,14 +166,15 @@ record ExpectedState(Map<String, Object> json) {
                     .map(found -> found.instance())
                     .extracting(ServiceInstance::id, ServiceInstance::address, ServiceInstance::port)
                     .containsExactly(tuple(service.get("id"), service.get("address"), service.get("port")));
-            assertOnlyUser(client);
+            assertUsers(client);
         }
     }
 
-    void assertOnlyUser(StateClient client) {
-        assertThat(client.users().list().users())
-                .map(Users.User::name)
-                .containsExactly(login("administrator").orElseThrow().get(0));
+    /** The users are the administrator, and any that have a client's file in the data. */
+    void assertUsers(StateClient client) {
+        List<String> names = new ArrayList<>(stringsIfAny("usersWithFiles"));
+        names.add(login("administrator").orElseThrow().get(0));
+        assertThat(client.users().list().users()).map(Users.User::name).containsExactlyInAnyOrderElementsOf(names);
     }
 
     void assertLocksAreFree(Session session) {

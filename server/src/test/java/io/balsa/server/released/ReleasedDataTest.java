@@ -82,7 +82,7 @@ class ReleasedDataTest {
                 StateClient client = StateClient.connect(cluster.addresses(), expected.options(ADMINISTRATOR))) {
             assertThat(expected.part("keysInBackup")).isNotEmpty();
             ExpectedState.assertKeys(session, expected.part("keysInBackup"), false);
-            expected.assertOnlyUser(client);
+            expected.assertUsers(client);
         }
     }
 

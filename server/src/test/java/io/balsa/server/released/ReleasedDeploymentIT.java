@@ -173,8 +173,6 @@ class ReleasedDeploymentIT {
             Files.move(secret.resolve("balsa.pem"), secret.resolve("certificate.pem"));
             Files.move(secret.resolve("balsa-key.pem"), secret.resolve("key.pem"));
         }
-        Optional<ReleasedServer> last = Optional.of(ReleasedServer.last());
-        assertStarts(objects, last);
         if (!hasTls) {
             try (JarProcess node = Manifests.startPod(objects, directory, Optional.empty())) {
                 assertThat(node.awaitEnd().err()).contains("BALSA_INSECURE");
@@ -189,6 +187,8 @@ class ReleasedDeploymentIT {
             objects =
                     Manifests.parse(Manifests.outputOf(Host.run(List.of("kubectl", "kustomize", overlay.toString()))));
         }
+        Optional<ReleasedServer> last = Optional.of(ReleasedServer.last());
+        assertStarts(objects, last);
         assertStarts(objects, Optional.empty());
         assertStarts(objects, last);
     }

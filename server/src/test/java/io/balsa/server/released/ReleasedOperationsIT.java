@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -150,10 +152,40 @@ class ReleasedOperationsIT {
                 JarProcess n2 = serve(release, "n2", peerPorts, clientPorts.get(1), 0);
                 JarProcess n3 = serve(release, "n3", peerPorts, clientPorts.get(2), 0)) {
             List.of(n1, n2, n3).forEach(server -> server.awaitLine(line -> line.startsWith("ready:")));
+            Optional<Path> key = clusterKey();
             for (int port : clientPorts) {
-                expected.assertServer("127.0.0.1:" + port);
+                expected.assertServer("127.0.0.1:" + port, key.map(TlsOptions::clusterKey));
+            }
+            if (key.isPresent()) {
+                assertClientFileAndPublicPart("127.0.0.1:" + clientPorts.get(0), expected);
             }
         }
+    }
+
+    /** Returns the key in the unpacked data, if the release's cluster has one. */
+    private Optional<Path> clusterKey() {
+        return Optional.of(directory.resolve("cluster.key")).filter(Files::exists);
+    }
+
+    private void assertClientFileAndPublicPart(String address, ExpectedState expected) throws IOException {
+        String clientFile = "--cluster-key=" + directory.resolve("orders.pem");
+        run(address, "kv", "put", "shop/new", "allowed", clientFile);
+        assertThat(Cli.runAt(address, "kv", "put", "other", "denied", clientFile, "--timeout=2m")
+                        .err())
+                .contains("orders", "may not");
+
+        List<String> login = expected.login("administrator").orElseThrow();
+        Path password = Files.writeString(directory.resolve("password"), login.get(1));
+        assertThat(run(
+                                address,
+                                "kv",
+                                "get",
+                                "shop/new",
+                                "--cluster-key=" + directory.resolve("cluster.pem"),
+                                "--user=" + login.get(0),
+                                "--password-file=" + password)
+                        .out())
+                .contains("allowed");
     }
 
     @ParameterizedTest
@@ -205,9 +237,13 @@ class ReleasedOperationsIT {
     }
 
     private JarProcess serve(Release release, String id, List<Integer> peerPorts, int clientPort, int httpPort) {
+        // A configuration with a key finds both the key and the node's directory below DATA.
+        Path data = clusterKey().isPresent()
+                ? directory
+                : directory.resolve("coordination").resolve(id);
         Map<String, String> environment = new HashMap<>(Map.of(
                 "NODE", id,
-                "DATA", directory.resolve("coordination").resolve(id).toString(),
+                "DATA", data.toString(),
                 "CLIENT_PORT", Integer.toString(clientPort),
                 "HTTP_PORT", Integer.toString(httpPort)));
         for (int i = 0; i < peerPorts.size(); i++) {

@@ -52,8 +52,9 @@ class ReleasedProgramsTest {
             entry("StoredMembers", 3),
             entry("StoredImports", 2));
 
-    /** This program shares its name with an earlier one. It takes all of the data, and three free ports. */
-    private static final String WITH_LOST_DIRECTORIES = "5b1043c9/StoredGroups";
+    /** These share their name with an earlier program. They take all of the data, and this many free ports. */
+    private static final Map<String, Integer> WITH_ALL_DATA =
+            Map.of("5b1043c9/StoredGroups", 3, "edee71be/StoredGroups", 1);
 
     /** These need servers or JVM flags, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
     private static final Set<String> OF_OTHER_TESTS =
@@ -75,7 +76,7 @@ class ReleasedProgramsTest {
         ReleasedProgram program = ReleasedProgram.compile(source, classes);
         ReleasedData.unpack(release, data);
         String name = release + "/" + program.name();
-        boolean hasLostDirectories = name.equals(WITH_LOST_DIRECTORIES);
+        boolean takesAllData = WITH_ALL_DATA.containsKey(name);
         List<?> ports =
                 switch (program.name()) {
                     // A single member connects to nobody.
@@ -83,7 +84,7 @@ class ReleasedProgramsTest {
                     case "StoredMembers" -> ExpectedState.of(release).formerPorts();
                     case "StoredImports" -> List.of(IMPORTED_PORT);
                     default ->
-                        hasLostDirectories
+                        takesAllData
                                 ? ExpectedState.of(release).formerPorts()
                                 : ExpectedState.of(release).formerGroupPorts();
                 };
@@ -93,8 +94,8 @@ class ReleasedProgramsTest {
             }
             String copy = data.resolve(DATA_DIRECTORIES.get(program.name())).toString();
             int freePorts = PORTS.getOrDefault(program.name(), 1);
-            if (hasLostDirectories) {
-                run(program, 3, data.toString());
+            if (takesAllData) {
+                run(program, WITH_ALL_DATA.get(name), data.toString());
             } else if (WITH_BACKUPS.contains(name)) {
                 run(program, freePorts, copy, release.file("backups").toString());
             } else {

@@ -32,7 +32,7 @@ import javax.tools.ToolProvider;
  */
 public record ReleasedServer(Path classes) {
     /** The last release. Its programs keep working, and its clusters upgrade node by node. */
-    public static final String COMMIT = "5b1043c9";
+    public static final String COMMIT = "edee71be";
 
     private static final String MAIN = "io.balsa.server.Balsa";
 

@@ -2,6 +2,7 @@ package io.balsa.spring.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.Credentials;
@@ -19,12 +20,16 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -97,29 +102,72 @@ class BalsaPropertiesTest {
             client   | [0]=${staging}   | .a=p:1                | {0=s:9}
             client   | _0=s:1           | [0]=p:1 [1]=p:2       | {0=s:1}
             client   | _N1=s:1          | .n1=p:1 .n2=p:2       | {n1=s:1}
-            embedded | [0]=s:1          | [0]=p:1 [1]=p:2       | {0=s:1}
+            client   | _N1=s:1          | =n1=p:1,n2=p:2        | {n1=s:1}
+            client   | _0=s:1           | =p:1,p:2              | {0=s:1}
+            client   | =s:1 .a=s:2      | .b=p:1                | {0=s:1}
+            embedded | [0]=s:1 [1]=s:2  | [0]=p:1 [1]=p:2 [2]=p:3 | {0=s:1, 1=s:2}
+            embedded | _0=s:1 _1=s:2    | [0]=p:1 [1]=p:2 [2]=p:3 | {0=s:1, 1=s:2, 2=p:3}
+            embedded | _0=s:1 _1=s:2    | .n1=p:1               | {0=s:1, 1=s:2}
             embedded | .a=s:1           | [0]=p:1 [1]=p:2       | {a=s:1}
-            embedded | _N1=s:1          | .n1=p:1 .n2=p:2       | {n1=s:1, n2=p:2}
-            embedded | _2=s:1           | [1]=p:1 [2]=p:2       | {2=s:1, 1=p:1}
-            auto     | _N1=s:1          | .n1=p:1 .n2=p:2       | {n1=s:1, n2=p:2}
+            embedded | .a=s:1           | =p:1                  | {a=s:1}
+            embedded | _N3=s:1          | =n1=p:1,n2=p:2        | {n1=p:1, n2=p:2, n3=s:1}
+            embedded | _N3=s:1          | .0=p:1 .1=p:2         | {0=p:1, 1=p:2, n3=s:1}
+            embedded | _2=s:1           | [1]=p:1 [2]=p:2       | {1=p:1, 2=s:1}
+            embedded | _SHOP0=s:1       | .shop-0=p:1 .shop-1=p:2 | {shop-0=s:1, shop-1=p:2}
+            embedded | _SHOP_0=s:1      | =shop-0=p:1,shop-1=p:2 | {shop-0=s:1, shop-1=p:2}
+            embedded | _N1=${staging}   | =N1=p:1,N2=${staging} | {N1=s:9, N2=s:9}
+            embedded | =a=s:1,b=s:2 .a=s:3 | .c=p:1             | {a=s:3, b=s:2}
             """)
-    void onlyTheNamedEntriesOfANodeMerge(String mode, String higher, String lower, String nodes) {
+    void onlyTheEntriesOfANodeMerge(String mode, String higher, String lower, String nodes) {
+        assertThat(nodes(mode, higher, lower)).hasToString(nodes);
+    }
+
+    /** Each form of a list of the nodes A and B, with two kinds of names. */
+    static Stream<Arguments> lists() {
+        return Stream.of("=A=p:1,B=p:2", ".A=p:1 .B=p:2", "[0]=A=p:1 [1]=B=p:2", "_A=p:1 _B=p:2")
+                .flatMap(list -> Stream.of(arguments(list, "n1", "n2"), arguments(list, "0", "1")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("lists")
+    @CsvSource(
+            delimiter = '|',
+            value = {"=p:1,p:2 | 0 | 1", "[0]=p:1 [1]=p:2 | 0 | 1"})
+    void anEntryChangesOneNodeAndAListReplacesAll(String list, String a, String b) {
+        String lower = list.replace("A", a).replace("B", b);
+        for (String mode : List.of("embedded", "auto")) {
+            for (String entry : List.of("_%s=s:1", ".%s=s:1", "[%s]=s:1")) {
+                assertThat(nodes(mode, entry.replace("%s", a), lower)).as(entry).isEqualTo(Map.of(a, "s:1", b, "p:2"));
+                assertThat(nodes(mode, entry.replace("%s", b), lower)).as(entry).isEqualTo(Map.of(a, "p:1", b, "s:1"));
+            }
+            for (String whole : List.of("=%s=s:1", "[0]=%s=s:1", "_0=%s=s:1")) {
+                assertThat(nodes(mode, whole.replace("%s", a), lower)).as(whole).isEqualTo(Map.of(a, "s:1"));
+            }
+        }
+        assertThat(nodes("client", "_" + a + "=s:1", lower)).isEqualTo(Map.of(a, "s:1"));
+    }
+
+    private static Map<String, String> nodes(String mode, String higher, String lower) {
         StandardEnvironment environment = new StandardEnvironment();
         MutablePropertySources sources = environment.getPropertySources();
         sources.addFirst(new MapPropertySource("arguments", Map.of("balsa.mode", mode, "staging", "s:9")));
-        sources.addLast(
-                higher.startsWith("_")
-                        ? new SystemEnvironmentPropertySource("test-systemEnvironment", entries("BALSA_NODES", higher))
-                        : new MapPropertySource("profile", entries("balsa.nodes", higher)));
-        sources.addLast(new MapPropertySource("file", entries("balsa.nodes", lower)));
+        sources.addLast(source("higher", higher));
+        sources.addLast(source("lower", lower));
+        return Binder.get(environment)
+                .bind(
+                        "balsa.nodes",
+                        Bindable.mapOf(String.class, String.class),
+                        new ClusterNodesText(BindHandler.DEFAULT))
+                .get();
+    }
 
-        assertThat(Binder.get(environment)
-                        .bind(
-                                "balsa.nodes",
-                                Bindable.mapOf(String.class, String.class),
-                                new ClusterNodesText(BindHandler.DEFAULT))
-                        .get())
-                .hasToString(nodes);
+    private static MapPropertySource source(String name, String entries) {
+        if (!entries.startsWith("_")) {
+            return new MapPropertySource(name, entries("balsa.nodes", entries));
+        }
+        Map<String, Object> variables = new LinkedHashMap<>();
+        entries("BALSA_NODES", entries).forEach((key, value) -> variables.put(key.toUpperCase(Locale.ROOT), value));
+        return new SystemEnvironmentPropertySource(name + "-systemEnvironment", variables);
     }
 
     private static Map<String, Object> entries(String prefix, String entries) {

@@ -26,6 +26,8 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
@@ -99,9 +101,24 @@ public final class GuardPostProcessor<G extends Guard> extends AbstractBeanFacto
                 "@BalsaLock",
                 methods,
                 new LockInterceptor(methods, locks::getObject, calls::getObject, properties),
-                guard -> {},
+                guard -> createEarly(locks),
                 properties,
                 LOCK_ORDER);
+    }
+
+    /**
+     * Spring destroys beans in the reverse order of their creation. So locks that exist before a guarded bean outlive
+     * it, and all beans that use it.
+     */
+    private static void createEarly(ObjectProvider<DistributedLock> locks) {
+        try {
+            locks.getIfUnique();
+        } catch (BeanCreationException e) {
+            if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                throw e;
+            }
+            LOG.debug("the application's locks need a bean with @BalsaLock, so they are created after it", e);
+        }
     }
 
     public static GuardPostProcessor<LeaderGuard> forLeaders(

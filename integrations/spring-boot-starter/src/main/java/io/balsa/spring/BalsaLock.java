@@ -38,8 +38,8 @@ import java.lang.annotation.Target;
  *   <li>A call within such a method for the same key, in the same thread or reactive chain, goes on under the same lock.
  *   <li>Like each annotation of Spring, it counts for calls from other beans. The start fails if the method is private,
  *       static or final, is a lifecycle callback such as {@code @PostConstruct}, or is called on {@code this} by a
- *       method without {@code @BalsaLock} or {@code @LeaderOnly}. A caller that may be guarded, such as a private
- *       method or a lambda, gets a warning.
+ *       method without {@code @BalsaLock} or {@code @LeaderOnly}. A caller that may be guarded or unused gets a
+ *       warning: a private method, a lambda, a helper of a guarded method, or a method inherited from a library.
  * </ul>
  *
  * <p>Each time other than {@code 0} needs a unit, as in {@code 60s}.
@@ -66,8 +66,9 @@ public @interface BalsaLock {
 
     /**
      * The key of the lock. Expressions of Spring stand in <code>#{…}</code>, and see the parameters of the method: {@code #id}, or
-     * {@code #p0} for the first one. Placeholders of the configuration stand in <code>${…}</code>. A parameter outside
-     * the braces fails the start, and an expression whose value is a list fails the call: see {@link #keys}.
+     * {@code #p0} for the first one. Placeholders of the configuration stand in <code>${…}</code>. A parameter that
+     * lacks the braces, as in {@code order-#id}, fails the start. An expression whose value is a list fails the call:
+     * see {@link #keys}.
      */
     String value() default "";
 

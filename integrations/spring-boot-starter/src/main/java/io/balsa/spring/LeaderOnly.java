@@ -33,7 +33,7 @@ import java.lang.annotation.Target;
  *       and fail with a {@link io.balsa.lock.LockLostException}. On a class, it counts for publishers of values only if they are scheduled.
  *   <li>Like each annotation of Spring, it counts for calls from other beans and from Spring's scheduler, not from the
  *       same object. The start fails for such a call, and for a lifecycle callback that has the annotation itself, as
- *       with {@link BalsaLock}.
+ *       with {@link BalsaLock}. With the annotation on the class, only a call of a scheduled method fails the start.
  * </ul>
  */
 @Documented

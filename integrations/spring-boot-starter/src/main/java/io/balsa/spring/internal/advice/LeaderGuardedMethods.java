@@ -70,7 +70,7 @@ public final class LeaderGuardedMethods extends GuardedMethods<LeaderGuard> {
         }
     }
 
-    private static boolean isScheduled(Method method) {
+    static boolean isScheduled(Method method) {
         return !AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class)
                 .isEmpty();
     }

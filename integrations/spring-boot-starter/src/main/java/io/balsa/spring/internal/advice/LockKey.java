@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.advice;
 
+import io.balsa.raft.internal.base.logging.Log;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
@@ -27,6 +29,7 @@ import org.springframework.util.ObjectUtils;
 
 /** Makes the key of a lock from a text with expressions and the arguments of a call. Thread-safe. */
 final class LockKey {
+    private static final Log LOG = Log.of(LockKey.class);
     private static final Pattern VARIABLE = Pattern.compile("#(\\w+)[\\w.]*");
     /** A quoted string that is joined with a variable, even one whose name is misspelled or was not compiled in. */
     private static final Pattern CONCATENATION = Pattern.compile("'\\s*\\+\\s*#\\w|#\\w[\\w.]*\\s*\\+\\s*'");
@@ -61,30 +64,66 @@ final class LockKey {
         List<Expression> parts = expression instanceof CompositeStringExpression composite
                 ? List.of(composite.getExpressions())
                 : List.of(expression);
+        Set<String> evaluated = new HashSet<>();
         for (Expression part : parts) {
             if (part instanceof SpelExpression spel) {
-                requireParameters(spel.getAST(), method);
+                collectParameters(spel.getAST(), method, evaluated);
             }
         }
-        if (parts.stream()
-                .anyMatch(part ->
-                        part instanceof LiteralExpression && namesVariable(part.getExpressionString(), method))) {
-            throw new IllegalArgumentException("the variable in \"" + text
-                    + "\" is literal text, so the key would be the same for all its values; write \""
-                    + corrected(text, parts, method) + "\"");
-        }
+        Set<String> unused = variables(method);
+        unused.removeAll(evaluated);
+        checkLiterals(text, parts, unused);
         return new LockKey(method, beans, parts, expands);
     }
 
-    private static boolean namesVariable(String literal, Method method) {
-        return CONCATENATION.matcher(literal).find()
-                || VARIABLE.matcher(literal).results().anyMatch(found -> variables(method)
-                        .contains(found.group(1)));
+    /**
+     * Rejects a variable that stands alone in the literal text. A {@code #} after a word or an expression may be a
+     * separator, as in {@code order#id}, so that only gets a warning.
+     *
+     * @param unused the variables that no expression of the key has
+     */
+    private static void checkLiterals(String text, List<Expression> parts, Set<String> unused) {
+        for (int i = 0; i < parts.size(); i++) {
+            if (!(parts.get(i) instanceof LiteralExpression part)) {
+                continue;
+            }
+            String literal = part.getExpressionString();
+            if (CONCATENATION.matcher(literal).find()) {
+                throw literalVariable(text, parts, unused);
+            }
+            for (MatchResult found : VARIABLE.matcher(literal).results().toList()) {
+                if (!isVariable(found, unused, text)) {
+                    continue;
+                }
+                boolean maySeparate =
+                        found.start() == 0 ? i > 0 : Character.isLetterOrDigit(literal.codePointBefore(found.start()));
+                if (!maySeparate) {
+                    throw literalVariable(text, parts, unused);
+                }
+                LOG.warn(
+                        "{} in the lock's key \"{}\" is literal text; for the value of that parameter, write \"{}\"",
+                        found.group(),
+                        text,
+                        corrected(text, parts, unused));
+            }
+        }
+    }
+
+    /** In a longer key, {@code #root} and {@code #this} are ordinary words unless a property follows. */
+    private static boolean isVariable(MatchResult found, Set<String> unused, String text) {
+        return unused.contains(found.group(1))
+                && (!found.group().matches("#root|#this") || found.group().equals(text));
+    }
+
+    private static IllegalArgumentException literalVariable(String text, List<Expression> parts, Set<String> unused) {
+        return new IllegalArgumentException("the variable in \"" + text
+                + "\" is literal text, so the key would be the same for all its values; write \""
+                + corrected(text, parts, unused) + "\"");
     }
 
     /** The text is either a whole expression, as for {@code @Cacheable}, or a template that lacks braces. */
-    private static String corrected(String text, List<Expression> parts, Method method) {
-        if (parts.size() == 1 && text.matches("#[\\w.]+|.*['+(].*")) {
+    private static String corrected(String text, List<Expression> parts, Set<String> unused) {
+        if (parts.size() == 1 && text.matches("#[\\w.\\[\\]]+|.*['+(].*")) {
             return "#{" + text + "}";
         }
         StringBuilder template = new StringBuilder();
@@ -93,23 +132,24 @@ final class LockKey {
             template.append(
                     part instanceof LiteralExpression
                             ? VARIABLE.matcher(source)
-                                    .replaceAll(found -> variables(method).contains(found.group(1)) ? "#{$0}" : "$0")
+                                    .replaceAll(found -> isVariable(found, unused, text) ? "#{$0}" : "$0")
                             : "#{" + source + "}");
         }
         return template.toString();
     }
 
     /** Refuses unknown names. Such a name is null in each call, so all calls would share one lock. */
-    private static void requireParameters(SpelNode node, Method method) {
+    private static void collectParameters(SpelNode node, Method method, Set<String> names) {
         if (node instanceof VariableReference reference) {
             String name = reference.toStringAST().substring(1);
             if (!variables(method).contains(name)) {
                 throw new IllegalArgumentException(
                         "#" + name + " is not a parameter; the parameters are " + parameters(method));
             }
+            names.add(name);
         }
         for (int i = 0; i < node.getChildCount(); i++) {
-            requireParameters(node.getChild(i), method);
+            collectParameters(node.getChild(i), method, names);
         }
     }
 

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Two processes must make the same key from equal values. */
 class LockKeyTest {
@@ -47,6 +50,32 @@ class LockKeyTest {
         assertThat(key("room#general-#{#p0}#{'#order'}", 7)).isEqualTo("room#general-7#order");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    tree#root                           | tree#root
+                    tree/#this                          | tree/#this
+                    shop##{#order}#order##{#order}      | shop#7#order#7
+                    "#order:#{#order}"                  | "#order:7"
+                    "#{#p0}#order"                      | 7#order
+                    last#order                          | last#order
+                    """)
+    void aHashMayBeASeparator(String text, String key) {
+        assertThat(key(text, 7)).isEqualTo(key);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void anUnusedParameterAfterASeparatorGetsAWarning(CapturedOutput log) {
+        key("tree#root", 7);
+        key("shop#order##{#order}", 7);
+        key("next#order", 7);
+        assertThat(log).contains("write \"next#{#order}\"").doesNotContain("tree#root", "shop#order");
+    }
+
     @Test
     void aListIsOneKeyOnlyOnRequest() {
         for (List<Integer> ids : List.of(List.of(1, 2), List.of(1), List.<Integer>of())) {
@@ -67,6 +96,8 @@ class LockKeyTest {
                     'order-' + #misspelled  | #{'order-' + #misspelled}
                     "#order"                | #{#order}
                     "#order.id"             | #{#order.id}
+                    "#root.args[0]"         | #{#root.args[0]}
+                    tree#root:#order        | tree#root:#{#order}
                     order-#p0               | order-#{#p0}
                     room#a-#order-#{#p0}    | room#a-#{#order}-#{#p0}
                     """)

@@ -7,6 +7,9 @@ import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeaderOnly;
 import io.balsa.spring.LeadershipGainedEvent;
 import io.balsa.spring.TestApplications;
+import java.io.OutputStream;
+import java.util.AbstractList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -16,6 +19,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Only a call that certainly runs without its guard fails the start. */
 class SelfCallsTest {
@@ -159,8 +163,102 @@ class SelfCallsTest {
         }
     }
 
+    static class Numbers implements Iterator<Integer> {
+        @Override
+        public boolean hasNext() {
+            return true;
+        }
+
+        @Override
+        @BalsaLock("a")
+        public Integer next() {
+            return 1;
+        }
+    }
+
+    static class Listing extends AbstractList<String> {
+        @Override
+        public String get(int index) {
+            return "";
+        }
+
+        @Override
+        public int size() {
+            return 0;
+        }
+
+        @Override
+        @BalsaLock("a")
+        protected void removeRange(int from, int to) {}
+    }
+
+    static class Sink extends OutputStream {
+        @Override
+        @BalsaLock("a")
+        public void write(int value) {}
+    }
+
+    @Test
+    void aCallerFromALibraryProvesAMistakeOnlyIfTheMethodHasNoOther() {
+        assertThat(callers(locked, Numbers.class, true)).isEmpty();
+        assertThat(callers(locked, Numbers.class, false)).containsExactly("Iterator.forEachRemaining");
+        assertThat(callers(locked, Sink.class, true)).isEmpty();
+        assertThat(callers(locked, Sink.class, false)).containsExactly("OutputStream.write");
+        assertThat(callers(locked, Listing.class, true)).containsExactly("AbstractList.clear");
+    }
+
+    static class Invoices {
+        @BalsaLock("a")
+        public void chargeAll(List<Long> ids) {
+            ids.forEach(id -> prepare(id));
+        }
+
+        public void prepare(long id) {
+            chargeOnce(id);
+        }
+
+        void chargeOnce(long id) {
+            charge(id);
+        }
+
+        @BalsaLock("a")
+        public void charge(long id) {}
+
+        public void charge() {
+            charge(1);
+        }
+    }
+
+    @Test
+    void theHelpersOfAGuardedMethodMayHaveNoOtherCaller() {
+        assertThat(callers(locked, Invoices.class, true)).containsExactly("charge");
+        assertThat(callers(locked, Invoices.class, false)).containsExactly("chargeOnce");
+    }
+
+    @LeaderOnly("jobs")
+    static class Cleanup {
+        Cleanup() {
+            setLimit(1);
+        }
+
+        public void setLimit(int limit) {}
+
+        @Scheduled(cron = "0 0 3 * * *")
+        public void run() {
+            setLimit(deleteOld());
+        }
+
+        public int deleteOld() {
+            delete();
+            return 1;
+        }
+
+        void delete() {}
+    }
+
     @LeaderOnly("jobs")
     static class Reports {
+        @Scheduled(cron = "0 0 3 * * *")
         public void send() {}
 
         public void sendAll() {
@@ -171,12 +269,25 @@ class SelfCallsTest {
             send();
             return 1;
         }
+
+        void refresh() {}
+
+        public int size() {
+            refresh();
+            return 1;
+        }
     }
 
     @Test
     void leaderOnlyAtAClassGuardsOnlyItsJobs() {
         assertThat(callers(leading, Reports.class, true)).containsExactly("count");
-        assertThat(callers(leading, Reports.class, false)).containsExactly("sendAll");
+        assertThat(callers(leading, Reports.class, false)).containsExactlyInAnyOrder("sendAll", "size");
+    }
+
+    @Test
+    void theSettersAndHelpersOfSuchAClassGetNoWarning() {
+        assertThat(SelfCalls.of(Cleanup.class, leading.of(Cleanup.class).keySet()))
+                .isEmpty();
     }
 
     static class CatchingUp {
@@ -199,6 +310,9 @@ class SelfCallsTest {
     void proofFailsEachCreationOfTheBeanAndDoubtOnlyWarns(CapturedOutput log) {
         TestApplications.single()
                 .withBean(CatchingUp.class)
+                .withBean(Cleanup.class)
+                .withBean(Numbers.class)
+                .withBean(Sink.class)
                 .withBean("orders", Orders.class, Orders::new, definition -> definition.setLazyInit(true))
                 .withBean("reports", Reports.class, Reports::new, definition -> definition.setLazyInit(true))
                 .run(context -> {

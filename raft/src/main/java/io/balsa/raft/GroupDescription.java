@@ -249,6 +249,10 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      * Takes no snapshot when a member closes, so its next start replays all commands since the latest regular one. By
      * default, a state in memory that has changed is saved then, within 10 s for all groups of a host, so that a new
      * build does not apply those commands again.
+     *
+     * <p>This is also the way back from a snapshot that this build can't read. The member then sets it aside, warns,
+     * and replays the log into a new object, if the log reaches back to a readable snapshot or to its first entry. A
+     * {@code StateMachine} exists only once, so its start fails one more time, and the next one replays the log.
      */
     public B withoutSnapshotOnClose() {
         settings.snapshotsOnClose = false;

@@ -7,6 +7,7 @@ import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.group.verify.LocalReplica;
 import io.balsa.raft.internal.health.Activities;
 import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.NewerDataException;
 import io.balsa.raft.internal.port.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.BatchService;
 import io.balsa.raft.internal.state.hosted.CloseBudget;
@@ -184,6 +185,27 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     }
 
     @Override
+    public boolean isUnreadable(Throwable failure) {
+        if (machine instanceof ReplicatedStateMachine) {
+            return failure instanceof UnreadableStateException;
+        }
+        return !isOnDisk()
+                && !(failure instanceof OutOfMemoryError || failure instanceof CommandFailedException)
+                && NewerDataException.in(failure).isEmpty();
+    }
+
+    @Override
+    public boolean replaysIfUnreadable() {
+        return !description.settings.snapshotsOnClose;
+    }
+
+    @Override
+    public boolean startOver() {
+        sessions.clear();
+        return machine instanceof ReplicatedStateMachine<?> state && state.startOver();
+    }
+
+    @Override
     public void restored(SnapshotMetadata snapshot) {
         appliedIndex = snapshot.index();
         disk.ifPresent(store -> store.restored(snapshot));
@@ -347,7 +369,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             unwritten.transferTo(target.output());
             return target.output();
         };
-        return new WithSessions(unwritten, cut(() -> state.cutSnapshot(afterSessions, target)));
+        return new WithSessions(unwritten, cut(() -> state.cutSnapshot(afterSessions, target, cutsLast)));
     }
 
     private Snapshot cut(Supplier<Snapshot> cut) {

@@ -98,6 +98,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     private static final long IDLE_SECONDS = 10;
     private static final int MAX_CLOSING = 32;
     private static final long CLOSE_SECONDS = 60;
+    private static final String NODE = "node";
 
     private final GroupDescription<?> description;
     private final NodeSettings settings;
@@ -614,7 +615,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 .snapshots(storage.snapshots()));
         // The node closes its storage itself. It leaves the storage open if one of its threads is still writing.
         own.release(storage::owns);
-        own.keep("node", () -> host.stop(wireName));
+        own.keep(NODE, () -> host.stop(wireName));
+        own.keep("transfer of the leadership", () -> host.handOver(wireName));
         path.ifPresent(kind::recordIn);
         own.keep("clients", () -> port.clients().end(group));
         RaftGroup<M> started = assembly.begin(
@@ -762,6 +764,10 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         groups.remove(group, member);
     }
 
+    private static void handOver(String group, Member member) {
+        member.started().ifPresent(any -> Log.runInGroup(group, () -> member.parts.closeAfter(NODE)));
+    }
+
     /** Runs an action for many groups at the same time. Returns false if it has stopped waiting. */
     private boolean forEach(Set<String> those, int threads, long seconds, Consumer<String> action) {
         ExecutorService pool = new QueuingPool(
@@ -774,10 +780,11 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         return Uninterrupted.awaitTermination(pool, TimeUnit.SECONDS.toNanos(seconds));
     }
 
-    /** Ends all groups at the same time, because each leader waits for its successor. */
+    /** Ends all groups at once, since each leader waits for its successor. All hand over before any snapshot. */
     private void endAll() {
         Map<String, Member> all = Map.copyOf(groups);
         all.values().forEach(member -> member.started().map(Started::assembly).ifPresent(GroupAssembly::beginToClose));
+        forEach(all.keySet(), MAX_CLOSING, CLOSE_SECONDS, group -> handOver(group, all.get(group)));
         if (!forEach(all.keySet(), MAX_CLOSING, CLOSE_SECONDS, group -> end(group, all.get(group)))) {
             LOG.warn("node {}: groups {} did not close in time", description.id, groups.keySet());
         }

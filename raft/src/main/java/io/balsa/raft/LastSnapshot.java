@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * The snapshot of a member that closes. An application that has never needed one may have stubs for it. So whatever
- * these throw only fails this snapshot, and so does an empty one.
+ * these throw only fails this snapshot, and so does one that may be all that a stub writes.
  */
 final class LastSnapshot implements Snapshot {
     private final Snapshot state;
@@ -33,7 +33,7 @@ final class LastSnapshot implements Snapshot {
         } catch (SharedStoreException proof) {
             throw proof;
         } catch (RuntimeException | Error failure) {
-            return new HeldSnapshot(index, SpillingOutput.onlySmall(), ReplicatedStateMachine.notWritten(failure));
+            return HeldSnapshot.failed(index, SpillingOutput.onlySmall(), ReplicatedStateMachine.notWritten(failure));
         }
     }
 
@@ -50,17 +50,16 @@ final class LastSnapshot implements Snapshot {
         } catch (RuntimeException | Error failure) {
             throw ReplicatedStateMachine.notWritten(failure);
         }
-        if (hasNoData(counted.count)) {
+        if (mayBeStub(counted.count)) {
             throw new EmptySnapshotException();
         }
     }
 
-    private boolean hasNoData(long writtenBytes) {
+    private boolean mayBeStub(long writtenBytes) {
         if (state instanceof HeldSnapshot held) {
-            // The cut may have written most of a large state.
-            return held.isSmall() && writtenBytes == ReplicatedStateMachine.HEADER_BYTES;
+            return held.isAlwaysEmpty();
         }
-        return writtenBytes == (state instanceof StreamedSnapshot ? ReplicatedStateMachine.HEADER_BYTES : 0);
+        return state instanceof StreamedSnapshot streamed ? streamed.isAlwaysEmpty() : writtenBytes == 0;
     }
 
     @Override

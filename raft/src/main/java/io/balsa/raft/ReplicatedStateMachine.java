@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.SharedStoreCheck.SharedStoreException;
+import io.balsa.raft.SharedStoreCheck.Written;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.port.NewerDataException;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +33,12 @@ import java.util.function.Supplier;
 public final class ReplicatedStateMachine<M extends ReplicatedState> implements StateMachine {
     private static final int FORMAT = 1;
     private static final byte[] EMPTY = new byte[0];
-    static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
+    private static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
-    private final TrialRestore trial = new TrialRestore(this);
     private final Supplier<? extends M> newState;
     private final SharedStoreCheck sharing;
+    private final EmptyState empty;
+    private final TrialRestore trial;
     private M state;
     private long index;
     private long timeMillis;
@@ -49,7 +52,10 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
     public ReplicatedStateMachine(Supplier<? extends M> newState) {
         this.newState = newState;
         this.state = Objects.requireNonNull(newState.get(), "the function that makes the state returned null");
-        this.sharing = new SharedStoreCheck(state);
+        Optional<Written> initial = Written.by(state).filter(Written::isSmall);
+        this.sharing = new SharedStoreCheck(initial);
+        this.empty = new EmptyState(initial);
+        this.trial = new TrialRestore(this, sharing, empty);
     }
 
     /** The present state. After {@link #restore} it is another object. */
@@ -62,14 +68,14 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
     }
 
     M anotherState() {
-        M empty = newState.get();
-        if (empty == state) {
+        M fresh = newState.get();
+        if (fresh == state) {
             throw new IllegalStateException("the function that makes the state returned the same "
                     + state.getClass().getSimpleName()
                     + " again; it must make a new one at each call, with an empty store of its own."
                     + " For a store that exists only once, see docs/migrating.md#keep-a-singleton-store");
         }
-        return empty;
+        return fresh;
     }
 
     /** Whether a new object has data that the live one got from the log. */
@@ -85,6 +91,22 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         }
         sharing.requireClearing(fresh, state);
         return anotherState();
+    }
+
+    /**
+     * Replaces an object that has failed to read a snapshot by an empty one.
+     *
+     * @return false if a new object may have the data that was read before the failure
+     */
+    boolean startOver() {
+        M fresh = anotherState();
+        if (sharing.mayShare(fresh, state)) {
+            return false;
+        }
+        state = fresh;
+        index = 0;
+        timeMillis = 0;
+        return true;
     }
 
     @Override
@@ -114,51 +136,76 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
     /** Holds the whole output of {@code writeState} in memory, unless the state is a {@link CopyOnWriteState}. */
     @Override
     public Snapshot cutSnapshot() {
-        return cut(SpillingOutput.unbounded(), Optional.empty());
+        return cut(SpillingOutput.unbounded(), Optional.empty(), false);
     }
 
-    /** @param disk takes a large state during the cut */
-    Snapshot cutSnapshot(SpillingOutput.Disk disk, SnapshotTarget target) {
+    /**
+     * @param disk takes a large state during the cut
+     * @param isLast whether the member closes
+     */
+    Snapshot cutSnapshot(SpillingOutput.Disk disk, SnapshotTarget target, boolean isLast) {
         return cut(
                 new SpillingOutput(SpillingOutput.HEAP_SHARE, SpareHeap::canHold, disk, target::isUnwanted),
-                Optional.of(target));
+                Optional.of(target),
+                isLast);
     }
 
-    private Snapshot cut(SpillingOutput bytes, Optional<SnapshotTarget> target) {
+    private Snapshot cut(SpillingOutput bytes, Optional<SnapshotTarget> target, boolean isLast) {
         try {
             if (state instanceof CopyOnWriteState changing) {
-                return freeze(changing, target);
+                return freeze(changing, target, isLast);
             }
             write(state, new DataOutputStream(bytes));
-            trial.run(bytes);
-            return new HeldSnapshot(index, bytes, null);
+            Optional<HeldBytes> small = bytes.small();
+            if (small.isPresent()) {
+                runTrial(small.get(), index, isLast);
+            }
+            return HeldSnapshot.of(index, bytes, empty.noteWritten(small));
         } catch (SharedStoreException proof) {
             bytes.release();
             throw proof;
         } catch (IOException | RuntimeException | Error failure) {
             // The state and the log are intact, so the node continues. If it halted here, it would halt again after
             // every restart, and so would every other member.
-            return new HeldSnapshot(index, bytes, failure instanceof IOException io ? io : notWritten(failure));
+            return HeldSnapshot.failed(index, bytes, failure instanceof IOException io ? io : notWritten(failure));
         }
     }
 
     /** Only the written view shows whether the state is small, so its trial comes last if the node can pause commands then. */
-    private Snapshot freeze(CopyOnWriteState changing, Optional<SnapshotTarget> target) throws IOException {
+    private Snapshot freeze(CopyOnWriteState changing, Optional<SnapshotTarget> target, boolean isLast)
+            throws IOException {
         if (target.isEmpty() && trial.isDue()) {
             trial.run();
         }
         long cutIndex = index;
-        return new StreamedSnapshot(index, withHeader(changing.freeze()), written -> {
-            if (target.isPresent() && trial.isDue()) {
-                target.get().runBetweenEntries(() -> {
-                    if (index == cutIndex) {
-                        trial.run(written);
-                    } else {
-                        trial.run();
-                    }
-                });
+        return new StreamedSnapshot(index, withHeader(changing.freeze()), small -> {
+            if (target.isPresent() && small.isPresent() && trial.isDueFor(small.get())) {
+                target.get().runBetweenEntries(() -> runTrial(small.get(), cutIndex, isLast));
             }
+            return empty.noteWritten(small);
         });
+    }
+
+    private void runTrial(HeldBytes snapshot, long cutIndex, boolean isLast) throws IOException {
+        if (isLast) {
+            trial.runLast(snapshot, index == cutIndex);
+        } else if (index == cutIndex) {
+            trial.run(snapshot);
+        } else {
+            trial.run();
+        }
+    }
+
+    /** What {@code writeState} has written into a small snapshot. */
+    static byte[] stateIn(HeldBytes snapshot) throws IOException {
+        InputStream input = snapshot.open();
+        input.skipNBytes(HEADER_BYTES);
+        return input.readAllBytes();
+    }
+
+    /** Whether {@code writeState} has written exactly these bytes into a snapshot. */
+    static boolean holds(HeldBytes snapshot, byte[] state) throws IOException {
+        return snapshot.size() == HEADER_BYTES + state.length && Arrays.equals(stateIn(snapshot), state);
     }
 
     /** Writes an object as a snapshot at the current index. Whatever it throws becomes an {@link IOException}. */
@@ -223,6 +270,7 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         state = successor();
         index = data.readLong();
         timeMillis = data.readLong();
+        empty.noteRestored(data);
         readState(state, data, watched);
         if (advances && mayKeepTime() && !tryAdvanceAgain()) {
             throw new ChangedByAdvance();
@@ -233,9 +281,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         return new DataInputStream(new BufferedInputStream(input, 1 << 16));
     }
 
-    private void readState(ReplicatedState empty, DataInputStream data, WatchedInput watched) throws IOException {
+    private void readState(ReplicatedState fresh, DataInputStream data, WatchedInput watched) throws IOException {
         try {
-            empty.readState(data);
+            fresh.readState(data);
             refuseRest(data);
         } catch (OutOfMemoryError failure) {
             throw failure;
@@ -243,8 +291,8 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             if (watched.hasFailed()) {
                 throw failure;
             }
-            throw new IllegalStateException(
-                    empty.getClass().getSimpleName() + ".readState failed on the state at index " + index
+            throw new UnreadableStateException(
+                    fresh.getClass().getSimpleName() + ".readState failed on the state at index " + index
                             + ", although the stored bytes are intact. Remove the cause; it must read everything that writeState writes, also in earlier versions: "
                             + failure,
                     failure);

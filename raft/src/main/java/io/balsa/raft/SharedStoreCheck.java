@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Detects a supplier that wraps one store in each new state, by what the objects write. Sharing alone does no harm if
@@ -44,7 +45,7 @@ final class SharedStoreCheck {
     }
 
     /** The output of {@code writeState}. */
-    private static final class Written {
+    static final class Written {
         /** Null if it is not small. */
         final byte[] bytes;
 
@@ -95,9 +96,26 @@ final class SharedStoreCheck {
         }
     }
 
-    /** @param first has got no call yet */
-    SharedStoreCheck(ReplicatedState first) {
-        initial = Written.by(first).filter(Written::isSmall);
+    SharedStoreCheck(Optional<Written> initial) {
+        this.initial = initial;
+    }
+
+    /**
+     * Whether a new object may hold the data of the live one. Unlike {@link #hasData}, this includes a store of a fixed
+     * size, and so also a state that writes a coarse timestamp.
+     *
+     * @param isLive whether the live object may write these bytes
+     */
+    boolean mayShare(ReplicatedState fresh, Predicate<Written> isLive) {
+        return initial.flatMap(empty -> Written.by(fresh)
+                        .filter(now ->
+                                now.exceeds(empty) || (!Arrays.equals(now.bytes, empty.bytes) && isLive.test(now))))
+                .isPresent();
+    }
+
+    /** The same for a live object that may be written again. */
+    boolean mayShare(ReplicatedState fresh, ReplicatedState live) {
+        return mayShare(fresh, now -> now.staysIn(live, TICK_NANOS));
     }
 
     /**

@@ -7,6 +7,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /** The view of a {@link CopyOnWriteState} as a snapshot. */
 final class StreamedSnapshot implements StateMachine.Snapshot {
@@ -16,10 +17,18 @@ final class StreamedSnapshot implements StateMachine.Snapshot {
     private final CopyOnWriteState.View view;
     private final Check check;
 
-    /** Checks a small state before its snapshot is published. */
+    /** Set by {@link #writeTo}, and read by its caller. */
+    private boolean isAlwaysEmpty;
+
+    /** Checks a state before its snapshot is published. */
     interface Check {
-        /** Throws if the snapshot must not replace the log. */
-        void accept(HeldBytes written) throws IOException;
+        /**
+         * Throws if the snapshot must not replace the log.
+         *
+         * @param small the snapshot, unless it is large
+         * @return see {@link EmptyState#noteWritten}
+         */
+        boolean accept(Optional<HeldBytes> small) throws IOException;
     }
 
     StreamedSnapshot(long index, CopyOnWriteState.View view, Check check) {
@@ -51,9 +60,12 @@ final class StreamedSnapshot implements StateMachine.Snapshot {
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(both, BUFFER_BYTES));
         view.writeState(data);
         data.flush();
-        if (start.size() <= SpillingOutput.SMALL_BYTES) {
-            check.accept(start);
-        }
+        isAlwaysEmpty = check.accept(Optional.of(start).filter(bytes -> bytes.size() <= SpillingOutput.SMALL_BYTES));
+    }
+
+    /** Whether the state has never been seen to write anything but the empty state. Known once this is written. */
+    boolean isAlwaysEmpty() {
+        return isAlwaysEmpty;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.balsa.raft.internal.state.spill.HeldBytes;
 import io.balsa.raft.internal.state.spill.SpillingOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 
 /**
  * Reads the first small snapshot after a start into a new object, before the commands that it covers are deleted from the log.
@@ -13,15 +14,23 @@ import java.io.IOException;
  * <p>Against the contract, that object may share its data with the live one. So a trial runs only between two entries, and reads only the current
  * state: it then overwrites the data with the same values. An object that already has data gets none, since {@code
  * readState} may append. Large states get none, since the objects take several times the memory of their bytes.
+ *
+ * <p>A trial of the empty state can't show that {@code readState} keeps what it reads. So it runs only once, and leaves
+ * the trial of the first snapshot with data due.
  */
 final class TrialRestore {
     private final Log logger = Log.ofReplica(TrialRestore.class);
     private final ReplicatedStateMachine<?> machine;
+    private final SharedStoreCheck sharing;
+    private final EmptyState empty;
     private volatile boolean isDue = true;
+    private volatile boolean hasTriedEmpty;
     private boolean hasWarned;
 
-    TrialRestore(ReplicatedStateMachine<?> machine) {
+    TrialRestore(ReplicatedStateMachine<?> machine, SharedStoreCheck sharing, EmptyState empty) {
         this.machine = machine;
+        this.sharing = sharing;
+        this.empty = empty;
     }
 
     /** From any thread. */
@@ -39,16 +48,16 @@ final class TrialRestore {
                 throw failure;
             }
         }
-        run(current);
-        if (current.small().isEmpty()) {
+        if (current.small().isPresent()) {
+            run(current.small().get());
+        } else {
             isDue = false;
         }
     }
 
-    void run(SpillingOutput current) throws IOException {
-        if (isDue && current.small().isPresent()) {
-            run(current.small().get());
-        }
+    /** From any thread. */
+    boolean isDueFor(HeldBytes snapshot) throws IOException {
+        return isDue && !(hasTriedEmpty && empty.isIn(snapshot));
     }
 
     /**
@@ -56,22 +65,67 @@ final class TrialRestore {
      * @throws SharedStoreException if the trial has changed the live state
      */
     void run(HeldBytes current) throws IOException {
-        try {
+        attempt(current, () -> {
             ReplicatedState other = machine.anotherState();
-            if (!machine.hasData(other)) {
+            if (machine.hasData(other)) {
+                warnOfSharing(other);
+            } else if (!hasTriedEmpty || !sharing.mayShare(other, machine.state())) {
                 SharedStoreCheck.watch(
                         machine.state(),
                         () -> machine.readInto(other, current.open()),
                         () -> machine.readInto(machine.anotherState(), current.open()));
-                // Before the first entry, a cut only shows the kind of the state.
-                isDue = machine.index() == 0;
-            } else if (!hasWarned) {
-                hasWarned = true;
-                logger.warn(
-                        "a new {} already has the data of the live one. Unless its readState clears that,"
-                                + " this member halts when it must install a snapshot. {}",
-                        other.getClass().getName(),
-                        SharedStoreCheck.REMEDY);
+                judge(other, current);
+            }
+        });
+    }
+
+    /**
+     * The trial of a member that closes, which has no time to write the live state again. It can't watch that state,
+     * so it leaves out an object that may share its data.
+     *
+     * @param isCurrent whether no entry was applied since the snapshot was cut
+     * @throws IOException if the snapshot must not be kept
+     */
+    void runLast(HeldBytes snapshot, boolean isCurrent) throws IOException {
+        attempt(snapshot, () -> {
+            ReplicatedState other = machine.anotherState();
+            byte[] saved = ReplicatedStateMachine.stateIn(snapshot);
+            if (!sharing.mayShare(other, fresh -> !isCurrent || Arrays.equals(fresh.bytes, saved))) {
+                machine.readInto(other, snapshot.open());
+                judge(other, snapshot);
+            }
+        });
+    }
+
+    private void judge(ReplicatedState copy, HeldBytes snapshot) throws IOException {
+        boolean isEmpty = empty.isIn(snapshot);
+        if (!isEmpty && empty.isWrittenBy(copy)) {
+            throw new IOException("after readState, a new " + copy.getClass().getSimpleName()
+                    + " still writes the empty state, although the snapshot differs from that."
+                    + " readState must keep everything that writeState writes");
+        }
+        // Before the first entry, a cut only shows the kind of the state.
+        if (machine.index() > 0) {
+            hasTriedEmpty = isEmpty;
+            isDue = isEmpty;
+        }
+    }
+
+    private void warnOfSharing(ReplicatedState other) {
+        if (!hasWarned) {
+            hasWarned = true;
+            logger.warn(
+                    "a new {} already has the data of the live one. Unless its readState clears that,"
+                            + " this member halts when it must install a snapshot. {}",
+                    other.getClass().getName(),
+                    SharedStoreCheck.REMEDY);
+        }
+    }
+
+    private void attempt(HeldBytes snapshot, SharedStoreCheck.Trial trial) throws IOException {
+        try {
+            if (isDueFor(snapshot)) {
+                trial.run();
             }
         } catch (SharedStoreException proof) {
             throw proof;

@@ -14,7 +14,8 @@
  *   <dd>{@code ReplicatedState}, {@code CopyOnWriteState}, {@code Replica}, {@code GroupMachine}, {@code UsedStates},
  *       {@code StateChecksum}
  *   <dt>Its snapshots
- *   <dd>{@code ReplicatedStateMachine}, {@code StreamedSnapshot}, {@code TrialRestore}, {@code WatchedInput}
+ *   <dd>{@code ReplicatedStateMachine}, {@code StreamedSnapshot}, {@code TrialRestore}, {@code EmptyState},
+ *       {@code UnreadableStateException}, {@code WatchedInput}
  *   <dt>Commands and queries
  *   <dd>{@code GroupCalls}, {@code GroupSession}, {@code CommandValidation}, {@code Queryable},
  *       {@code GroupQueries}, {@code RunningQueries}

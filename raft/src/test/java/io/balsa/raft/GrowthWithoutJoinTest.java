@@ -7,6 +7,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.local.CutTransport;
 import io.balsa.raft.internal.network.CapturedWarnings;
 import io.balsa.raft.internal.port.ForwardingTransport;
+import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.port.Exclusion;
 import java.nio.file.Files;
 import java.util.List;
@@ -23,8 +24,7 @@ class GrowthWithoutJoinTest extends GroupFixture {
 
     @BeforeEach
     void runAlone() throws Exception {
-        // As in early versions, no snapshot names the members.
-        try (RaftGroup<Words> alone = start(builder("n1").withoutSnapshotOnClose())) {
+        try (RaftGroup<Words> alone = start(builder("n1"))) {
             get(Words.propose(alone, "tea=3"));
         }
         members.addresses.putAll(new Members("n2", "n3").addresses);
@@ -68,10 +68,14 @@ class GrowthWithoutJoinTest extends GroupFixture {
         assertThat(wordsOf(start(first))).containsEntry("tea", "3");
     }
 
-    /** Early versions did not record their initial members. A restored copy has met none of its voters either. */
+    /**
+     * Early versions did not record their initial members, and took no snapshot on close, which names them too. A
+     * restored copy has met none of its voters either.
+     */
     @Test
     void aMemberThatTakesThemForVotersRejectsThemInBothDirections() throws Exception {
         Files.delete(data.resolve("n1/founders"));
+        StoreDirectory.delete(data.resolve("n1/snapshots"));
         try (CapturedWarnings warnings = new CapturedWarnings()) {
             List<RaftGroup<Words>> others = startNewNodes();
             start(builder("n1"));

@@ -50,7 +50,6 @@ class RaftGroupsTest {
     private RaftGroups open(String id) {
         RaftGroups groups = members.addTo(RaftGroups.builder(id))
                 .dataDirectory(data.resolve(id))
-                .withoutSnapshotOnClose()
                 .requestTimeout(PATIENCE)
                 .open();
         open.add(groups);

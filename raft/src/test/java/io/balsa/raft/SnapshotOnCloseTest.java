@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.core.Role;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.StateMachine;
 import java.io.DataInput;
@@ -10,7 +11,9 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,6 +126,43 @@ class SnapshotOnCloseTest extends GroupFixture {
                     assertThat(sumOf(group)).isEqualTo(120);
                 }
             }
+        }
+    }
+
+    /** There are more groups than a host closes at a time. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHostHandsOverAllItsGroupsBeforeItTakesASnapshot(boolean isEncrypted) throws Exception {
+        members = new Members("n1", "n2");
+        List<RaftGroups> hosts = new ArrayList<>();
+        for (String id : members.addresses.keySet()) {
+            RaftGroups.Builder builder = members.addTo(RaftGroups.builder(id))
+                    .dataDirectory(data.resolve(id))
+                    .options(raft -> Members.keepLeader(raft).handoverTimeout(TIMEOUT))
+                    .requestTimeout(TIMEOUT);
+            hosts.add((isEncrypted ? builder.encryption("ab".repeat(32)) : builder).open());
+        }
+        List<RaftGroup<Paid>> closing = new ArrayList<>();
+        RaftGroups leaving = hosts.get(0);
+        open.add(leaving);
+        try (RaftGroups staying = hosts.get(1)) {
+            for (int i = 0; i < 48; i++) {
+                closing.add(leaving.start("g" + i, () -> new Paid(LAX)));
+                staying.start("g" + i, () -> new Paid(LAX));
+            }
+            for (RaftGroup<Paid> group : closing) {
+                pay(group);
+                get(group.transferLeadership(group.id()));
+                assertThat(sumOf(group)).isEqualTo(120);
+            }
+            List<Long> ledAtWrites = new CopyOnWriteArrayList<>();
+            inWrite = () -> ledAtWrites.add(closing.stream()
+                    .filter(group -> group.status().role() == Role.LEADER)
+                    .count());
+            leaving.close();
+            inWrite = () -> {};
+
+            assertThat(ledAtWrites).isNotEmpty().containsOnly(0L);
         }
     }
 

@@ -138,6 +138,54 @@ class TrialRestoreTest {
         assertThat(machine.state().store()).hasValue(1);
     }
 
+    /** Reads what it has written, and keeps it only if asked to. */
+    private record Toggle(AtomicInteger store, boolean keeps, AtomicInteger reads) implements ReplicatedState {
+        @Override
+        public byte[] apply(byte[] command) {
+            store.set(1 - store.get());
+            return null;
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeInt(store.get());
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            reads.incrementAndGet();
+            int read = input.readInt();
+            store.set(keeps ? read : 0);
+        }
+    }
+
+    private static void toggleAndSave(StateMachine machine, int index) throws IOException {
+        machine.apply(new LogEntry(index, 1, EntryType.COMMAND, 0, new byte[1]));
+        snapshotOf(machine);
+    }
+
+    @Test
+    void aTrialOfTheEmptyStateLeavesThatOfTheFirstDataDue() throws IOException {
+        StateMachine lossy = after(() -> new Toggle(new AtomicInteger(), false, new AtomicInteger()), "on");
+        toggleAndSave(lossy, 2);
+
+        assertThatThrownBy(() -> toggleAndSave(lossy, 3)).hasMessageContaining("Toggle still writes the empty state");
+    }
+
+    @Test
+    void theEmptyStateAndAStateWithDataAreEachTriedOnce() throws IOException {
+        AtomicInteger reads = new AtomicInteger();
+        StateMachine machine = after(() -> new Toggle(new AtomicInteger(), true, reads), "on", "off");
+        snapshotOf(machine);
+        snapshotOf(machine);
+        assertThat(reads).hasValue(1);
+
+        for (int index = 3; index < 7; index++) {
+            toggleAndSave(machine, index);
+        }
+        assertThat(reads).hasValue(2);
+    }
+
     /** The size grows by a byte, grows beside a timestamp, or would exceed that of a small snapshot. */
     @ParameterizedTest
     @CsvSource({"NONE, 1", "MILLIS, 100", "RANDOM, 100", "NANOS, 3000000"})

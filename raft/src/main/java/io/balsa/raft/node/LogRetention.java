@@ -4,6 +4,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.node.Recovery;
 import io.balsa.raft.internal.port.LogStorage;
 import io.balsa.raft.internal.port.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.Checkpoints;
@@ -63,6 +64,11 @@ final class LogRetention {
             uncompactedEntries = firstToKeep - log.firstIndex();
             uncompactedBytes = log.sizeInBytes(log.firstIndex(), firstToKeep - 1);
         }
+    }
+
+    /** See {@link Recovery#deleteOlderExceptBase}. */
+    void deleteSnapshotsExceptBase() {
+        Recovery.deleteOlderExceptBase(snapshots, log);
     }
 
     private void note(SnapshotDescription latest) {

@@ -162,6 +162,11 @@ public final class RaftHost implements AutoCloseable {
         return Optional.ofNullable(nodes.get(group));
     }
 
+    /** Transfers the leadership of a node that is about to {@link #stop}; does nothing if there is none. */
+    public void handOver(String group) {
+        node(group).ifPresent(RaftNode::handOver);
+    }
+
     /** Closes the node of a group; does nothing if there is none. */
     public void stop(String group) {
         RaftNode node = nodes.remove(group);

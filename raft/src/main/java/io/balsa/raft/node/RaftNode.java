@@ -98,6 +98,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
     private final Object closing = new Object();
     private boolean closed;
 
+    /** The last term whose leadership this node has tried to transfer because it closes; 0 for none. */
+    private volatile long handoverTerm;
+
     private RaftNode(NodeDescription description) {
         PrimitiveTables.requireAgrona();
         description.check();
@@ -538,11 +541,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
      */
     @Override
     public void close() {
-        life.beginToClose();
-        boolean leads = life.isRunning() && driver.observed().role() == Role.LEADER;
-        if (leads && !description.options.handoverTimeout().isZero()) {
-            Handover.run(id, this, description.clock, description.options.handoverTimeout());
-        }
+        handOver();
         if (life.isRunning()) {
             SnapshotOnClose.run(description, machinery);
         }
@@ -571,6 +570,30 @@ public final class RaftNode implements RaftService, AutoCloseable {
         }
         life.tellEnd();
         life.close();
+    }
+
+    /** The first step of {@link #close}. It waits for a successor only once per term. */
+    void handOver() {
+        life.beginToClose();
+        Observed observed = driver.observed();
+        Duration timeout = description.options.handoverTimeout();
+        if (life.isRunning()
+                && observed.role() == Role.LEADER
+                && !timeout.isZero()
+                && observed.term() != handoverTerm) {
+            Handover.run(id, this, description.clock, timeout);
+            handoverTerm = observed.term();
+        }
+    }
+
+    /**
+     * Takes the snapshot of {@link #close} without blocking. Internal, for a simulator that has only one thread. The
+     * node takes no snapshot afterwards.
+     *
+     * @return completed on a thread of Raft
+     */
+    public CompletableFuture<?> takeLastSnapshot() {
+        return machinery.snapshotWriter.orElseThrow().requestLast(machinery.applier.lastApplied());
     }
 
     /** The log comes last, since no other node can open the store while the log is open. */

@@ -53,6 +53,9 @@ final class SnapshotWriter implements Task {
     /** Whether the node is about to close. Snapshots then delete no log, and their caller reports a failure. */
     private volatile boolean isLast;
 
+    /** Once the latest snapshot has this entry, a node that closes needs no other. */
+    private volatile long lastNeededIndex = Long.MAX_VALUE;
+
     /** A snapshot that need not be finished. */
     private volatile SnapshotMetadata cancelled;
 
@@ -72,9 +75,11 @@ final class SnapshotWriter implements Task {
         this.reports = reports;
     }
 
-    /** Whether it takes a snapshot now: it writes none, and did not fail in the last 10 s. */
+    /** Whether it takes a snapshot now: it writes none, did not fail in the last 10 s, and has not written its last. */
     boolean isReady() {
-        return waiting.get() == null && !(failed && clock.nanoTime() - failedNanos < REST_NANOS);
+        return waiting.get() == null
+                && !(failed && clock.nanoTime() - failedNanos < REST_NANOS)
+                && retention.snapshotIndex() < lastNeededIndex;
     }
 
     LogRetention retention() {
@@ -95,6 +100,7 @@ final class SnapshotWriter implements Task {
     /** Like {@link #request}, for a node that closes. */
     CompletableFuture<Long> requestLast(long minIndex) {
         isLast = true;
+        lastNeededIndex = minIndex;
         return request(minIndex);
     }
 
@@ -234,9 +240,13 @@ final class SnapshotWriter implements Task {
         }
         failed = false;
         retention.snapshotChanged();
-        long firstToKeep = isLast ? 1 : retention.firstIndexToKeep(metadata.index());
-        reports.add(new Input.SnapshotTaken(metadata, firstToKeep, isEarly));
-        storage.deleteOlder();
+        if (isLast) {
+            reports.add(new Input.SnapshotTaken(metadata, 1, isEarly));
+            retention.deleteSnapshotsExceptBase();
+        } else {
+            reports.add(new Input.SnapshotTaken(metadata, retention.firstIndexToKeep(metadata.index()), isEarly));
+            storage.deleteOlder();
+        }
     }
 
     private boolean isUnwanted(SnapshotMetadata metadata) {

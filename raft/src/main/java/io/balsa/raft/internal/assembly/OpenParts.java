@@ -86,6 +86,19 @@ public final class OpenParts implements AutoCloseable {
         return parts.poll();
     }
 
+    /** Closes the parts that were added after the one with this name, and leaves the others to {@link #close}. */
+    public void closeAfter(String name) {
+        synchronized (closing) {
+            for (Part part = nextAfter(name); part != null; part = nextAfter(name)) {
+                close(part);
+            }
+        }
+    }
+
+    private synchronized Part nextAfter(String name) {
+        return parts.isEmpty() || parts.peek().name().equals(name) ? null : parts.poll();
+    }
+
     /** Returns when all parts are closed, even if another thread closes them. */
     @Override
     public void close() {

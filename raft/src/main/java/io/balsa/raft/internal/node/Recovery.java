@@ -10,7 +10,10 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Restores the state machine from snapshot and log when a server starts, wherever the last run was interrupted. */
@@ -26,6 +29,9 @@ public final class Recovery {
     private final SnapshotStorage snapshots;
     private final LogStorage log;
     private final StateMachine stateMachine;
+
+    /** The intact snapshots that the application has failed to read, newest first, each with its failure. */
+    private final Map<SnapshotDescription, Throwable> unreadable = new LinkedHashMap<>();
 
     private Recovery(SnapshotStorage snapshots, LogStorage log, StateMachine stateMachine) {
         this.snapshots = snapshots;
@@ -83,41 +89,130 @@ public final class Recovery {
         return " in " + snapshots.where() + (newest.isEmpty() ? "" : ": " + String.join("; ", newest));
     }
 
+    /**
+     * Deletes the older snapshots, except the oldest from which the log continues. A snapshot on close deletes no log,
+     * so that one and the log can replace it if the next build can't read it.
+     */
+    public static void deleteOlderExceptBase(SnapshotStorage snapshots, LogStorage log) {
+        long base = -1;
+        Optional<SnapshotDescription> next = snapshots.latest();
+        while (next.isPresent() && next.get().metadata().index() >= log.firstIndex() - 1) {
+            base = next.get().metadata().index();
+            next = snapshots.before(next.get());
+        }
+        snapshots.deleteOlderExcept(base);
+    }
+
     private Optional<SnapshotMetadata> restore() {
-        Optional<SnapshotDescription> latest = snapshots.latest();
-        if (latest.isEmpty()) {
-            return Optional.empty();
-        }
-        SnapshotDescription description = latest.get();
-        while (isReplaceable(description) && !isWhole(description)) {
+        Optional<SnapshotDescription> candidate = snapshots.latest();
+        while (candidate.isPresent()) {
+            SnapshotDescription description = candidate.get();
             Optional<SnapshotDescription> older = olderThatTheLogGoesOnFrom(description);
-            logger.warn(
-                    "Going back to {} and the log",
-                    older.map(instead -> "the snapshot at index "
-                                    + instead.metadata().index())
-                            .orElse("an empty state"));
-            snapshots.discard(description);
-            if (older.isEmpty()) {
-                return Optional.empty();
+            if (isReplaceable(description) && !isWhole(description)) {
+                logger.warn("Going back to {} and the log", nameOf(older));
+                snapshots.discard(description);
+            } else if (tryRestore(description)) {
+                break;
             }
-            description = older.get();
+            candidate = older;
         }
+        // Only now, so that a start that fails has changed nothing.
+        String instead = nameOf(candidate);
+        unreadable.forEach((description, failure) -> {
+            String kept = snapshots.setAsideUnreadable(description);
+            logger.warn(
+                    "Replaying the log from {}, as withoutSnapshotOnClose() allows, since {}."
+                            + " That snapshot is kept in {}; delete it once you have checked the state",
+                    instead,
+                    describe(description, failure),
+                    kept);
+        });
+        Optional<SnapshotMetadata> restored = candidate.map(SnapshotDescription::metadata);
+        restored.ifPresent(this::continueFrom);
+        return restored;
+    }
+
+    private static String nameOf(Optional<SnapshotDescription> snapshot) {
+        return snapshot.map(
+                        present -> "the snapshot at index " + present.metadata().index())
+                .orElse("an empty state");
+    }
+
+    private void continueFrom(SnapshotMetadata restored) {
+        if (!reaches(restored)) {
+            // The last run ended between making a leader's snapshot durable and resetting the log.
+            snapshots.deleteOlder();
+            log.reset(restored.index() + 1);
+        } else if (stateMachine instanceof HostedMachine hosted && !hosted.isOnDisk()) {
+            deleteOlderExceptBase(snapshots, log);
+        } else {
+            snapshots.deleteOlder();
+        }
+    }
+
+    /** Returns false if the state is empty again, and what precedes this snapshot must take its place. */
+    private boolean tryRestore(SnapshotDescription description) {
         try (InputStream input = snapshots.read(description)) {
             stateMachine.restore(input);
+            return true;
         } catch (IOException damage) {
             throw new StorageException(
                     "the snapshot at index " + description.metadata().index() + " is damaged, and "
                             + whyTheLogDoesNotReplace(description.metadata()) + ": " + damage.getMessage()
                             + wayOut(stateMachine),
                     damage);
+        } catch (RuntimeException | Error failure) {
+            if (stateMachine instanceof HostedMachine hosted
+                    && hosted.isUnreadable(failure)
+                    && (isReplaceable(description) || hosted.replaysIfUnreadable())) {
+                prepareReplay(hosted, description, failure);
+                return false;
+            }
+            throw failure;
         }
-        snapshots.deleteOlder();
-        SnapshotMetadata metadata = description.metadata();
-        if (!reaches(metadata)) {
-            // The last run ended between making a leader's snapshot durable and resetting the log.
-            log.reset(metadata.index() + 1);
+    }
+
+    /** Never replays unasked: the application may reject a newer format on purpose. */
+    private void prepareReplay(HostedMachine hosted, SnapshotDescription description, Throwable failure) {
+        if (!hosted.replaysIfUnreadable()) {
+            throw startFailure(
+                    description,
+                    failure,
+                    "To replay the log instead, start this member with withoutSnapshotOnClose(),"
+                            + " provided that this build gives the old commands the same meaning");
         }
-        return Optional.of(metadata);
+        if (!isReplaceable(description)) {
+            throw startFailure(
+                    description,
+                    failure,
+                    "withoutSnapshotOnClose() can't replace this snapshot by a replay, since "
+                            + whyTheLogDoesNotReplace(description.metadata()));
+        }
+        unreadable.put(description, failure);
+        if (!hosted.startOver()) {
+            List<String> kept = unreadable.keySet().stream()
+                    .map(snapshots::setAsideUnreadable)
+                    .toList();
+            throw startFailure(
+                    description,
+                    failure,
+                    "As withoutSnapshotOnClose() allows, the snapshot was set aside in " + String.join(" and ", kept)
+                            + ". The state may still hold a part of it, so restart the process to replay the log");
+        }
+    }
+
+    /** Keeps the type of a failure of {@code readState}. */
+    private static RuntimeException startFailure(SnapshotDescription description, Throwable failure, String remedy) {
+        String message = describe(description, failure) + ". " + remedy;
+        return failure instanceof IllegalStateException
+                ? new IllegalStateException(message, failure)
+                : new StorageException(message, failure);
+    }
+
+    private static String describe(SnapshotDescription description, Throwable failure) {
+        return "the application can't read the snapshot at index "
+                + description.metadata().index() + ": "
+                + Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
     }
 
     /**

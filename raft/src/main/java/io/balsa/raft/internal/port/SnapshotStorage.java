@@ -76,6 +76,22 @@ public interface SnapshotStorage extends AutoCloseable {
      */
     void deleteOlder();
 
+    /** Like {@link #deleteOlder}, but a storage that has {@link #before} also keeps the snapshot at this index. */
+    default void deleteOlderExcept(long index) {
+        deleteOlder();
+    }
+
+    /**
+     * Sets aside a snapshot that is intact, but that the application can't read. {@link #latest()} is then an older
+     * one, if there is one.
+     *
+     * @return where it is kept, for the operator
+     */
+    default String setAsideUnreadable(SnapshotDescription description) {
+        discard(description);
+        return where();
+    }
+
     /**
      * Sets a damaged snapshot aside. {@link #latest()} is then an older one, if there is one, and this one may be received
      * again. The damaged file is kept, so that the operator can examine it.

@@ -74,6 +74,25 @@ public interface HostedMachine extends StateMachine {
         return Optional.empty();
     }
 
+    /** Whether a failure of {@link #restore} is that of the application's code for a state in memory. */
+    default boolean isUnreadable(Throwable failure) {
+        return false;
+    }
+
+    /** Whether the application has asked for a replay of the log in place of a snapshot that it can't read. */
+    default boolean replaysIfUnreadable() {
+        return false;
+    }
+
+    /**
+     * Returns to the empty state, after {@link #restore} has failed at the start.
+     *
+     * @return false if there is no new object that is free of what that call has read
+     */
+    default boolean startOver() {
+        return false;
+    }
+
     /** Called after {@link #restore}, with the snapshot that it has read. */
     default void restored(SnapshotMetadata snapshot) {}
 

@@ -9,12 +9,23 @@ public final class HeldSnapshot implements StateMachine.Snapshot {
     private final long index;
     private final IOException failure;
     private final SpillingOutput bytes;
+    private final boolean isAlwaysEmpty;
 
     /** @param failure null if there is none */
-    public HeldSnapshot(long index, SpillingOutput bytes, IOException failure) {
+    private HeldSnapshot(long index, SpillingOutput bytes, IOException failure, boolean isAlwaysEmpty) {
         this.index = index;
         this.bytes = bytes;
         this.failure = failure;
+        this.isAlwaysEmpty = isAlwaysEmpty;
+    }
+
+    public static HeldSnapshot of(long index, SpillingOutput bytes, boolean isAlwaysEmpty) {
+        return new HeldSnapshot(index, bytes, null, isAlwaysEmpty);
+    }
+
+    /** A snapshot that throws its failure when it is written. Closing it releases the bytes. */
+    public static HeldSnapshot failed(long index, SpillingOutput bytes, IOException failure) {
+        return new HeldSnapshot(index, bytes, failure, false);
     }
 
     @Override
@@ -22,9 +33,9 @@ public final class HeldSnapshot implements StateMachine.Snapshot {
         return index;
     }
 
-    /** Whether the state is so small that {@link #writeTo} certainly writes all of it. */
-    public boolean isSmall() {
-        return bytes.small().isPresent();
+    /** Whether the state has never been seen to write anything but the empty state. */
+    public boolean isAlwaysEmpty() {
+        return isAlwaysEmpty;
     }
 
     @Override

@@ -323,6 +323,11 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
 
     @Override
     public void deleteOlder() {
+        deleteOlderExcept(-1);
+    }
+
+    @Override
+    public void deleteOlderExcept(long index) {
         synchronized (this) {
             if (snapshots.isEmpty()) {
                 return;
@@ -331,7 +336,8 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
             snapshots
                     .headMap(snapshots.lastKey(), false)
                     .values()
-                    .removeIf(older -> older.open == 0 && isDeleted(older));
+                    .removeIf(older ->
+                            older.open == 0 && older.description.metadata().index() != index && isDeleted(older));
         }
         onDeleted.run();
     }
@@ -374,6 +380,20 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
                 throw DurableFiles.writeFailure("set aside", found.get().file, e);
             }
         }
+    }
+
+    @Override
+    public synchronized String setAsideUnreadable(SnapshotDescription description) {
+        Path file = find(description).orElseThrow().file;
+        Path aside = file.resolveSibling(file.getFileName() + SnapshotFiles.UNREADABLE_SUFFIX);
+        try {
+            PlatformFiles.rename(file, aside);
+            syncer.forceDirectory(directory);
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("set aside", file, e);
+        }
+        snapshots.remove(SnapshotOrder.of(description.metadata()));
+        return aside.toString();
     }
 
     @Override

@@ -100,19 +100,36 @@ final class Introductions {
         }
     }
 
+    /**
+     * What follows from the marks in a keep-alive.
+     *
+     * @param hasFirstReport whether they are the first of a server that this one has not met
+     * @param contradictsOwn whether this server's own directory lacks one of them, so that the peer now knows it to be
+     *     a copy
+     */
+    record Heard(boolean hasFirstReport, boolean contradictsOwn) {}
+
     /** Reads the marks in a keep-alive of an accepted peer. */
-    void hear(NodeId from, PeerFrame.KeepAlive news) throws MalformedFrameException {
+    Heard hear(NodeId from, PeerFrame.KeepAlive news) throws MalformedFrameException {
+        boolean hasFirstReport = false;
+        boolean contradictsOwn = false;
         for (PeerFrame.LatestMark latest : news.getLatestMarksList()) {
             NodeId node = FrameChecks.nodeId(latest.getNodeId());
             FrameChecks.require(latest.getNumber() > 0, "a mark without a number");
-            if (!node.equals(self.nodeId())) {
-                knownPeers.hear(
-                        node,
-                        latest.getStoreId().toByteArray(),
-                        new Lineage(latest.getNumber(), List.of(latest.getMark())),
-                        node.equals(from));
+            byte[] storeId = latest.getStoreId().toByteArray();
+            Lineage mark = new Lineage(latest.getNumber(), List.of(latest.getMark()));
+            if (node.equals(self.nodeId())) {
+                contradictsOwn |= own().lacks(storeId, mark);
+            } else {
+                hasFirstReport |= knownPeers.hear(node, storeId, mark, node.equals(from));
             }
         }
+        return new Heard(hasFirstReport, contradictsOwn);
+    }
+
+    /** See {@link KnownPeers#marksOf}. */
+    List<Lineage> marksOf(NodeId peer) {
+        return knownPeers.marksOf(peer);
     }
 
     /** The description of this server's own directory. */

@@ -70,11 +70,16 @@ final class KnownPeersSaver implements FallibleTask {
         }
     }
 
-    /** Saves for the last time. */
-    synchronized void end() {
+    /** Saves everything soon, without waiting for it. */
+    synchronized void saveSoon() {
         if (knownPeers.isOnDisk() && !thread.isShutdown()) {
             thread.execute(this::save);
         }
+    }
+
+    /** Saves for the last time. */
+    synchronized void end() {
+        saveSoon();
         thread.shutdown();
     }
 

@@ -24,6 +24,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,6 +97,15 @@ final class PeerConnection {
             if (current == null && !connecting) {
                 plan.restart();
                 connect();
+            }
+        });
+    }
+
+    /** Closes an existing connection, so that the peer checks this server again. */
+    void reconnect() {
+        execute(() -> {
+            if (connectedTo != null) {
+                current.close();
             }
         });
     }
@@ -333,9 +343,13 @@ final class PeerConnection {
     private final class HandshakeOutcome implements HandshakeDialer.Outcome {
         private final Channel channel;
         private final Lineage introduced;
+        /**
+         * The peer's marks that were known before the hello was sent. Only these are certainly older than its reply.
+         */
+        private final List<Lineage> knownMarks = all.introductions().marksOf(peer);
         /** Whether the peer refuses this server for good. */
         private boolean excluded;
-        /** Whether the hello lacked a mark that the directory has now. */
+        /** Whether the hello lacked a mark that the directory has now, or the reply may have. */
         private boolean isOutdated;
         /** Whether the peer rejects this server because of a removal or a rejoin. */
         private boolean isMembershipChange;
@@ -365,6 +379,8 @@ final class PeerConnection {
                 return null;
             }
             if (objection.isPresent()) {
+                // The peer or a third server may have reported a new mark while the reply was in flight.
+                isOutdated = !knownMarks.equals(all.introductions().marksOf(peer));
                 onRefused("ITS_DIRECTORY", objection.get());
                 return null;
             }

@@ -257,7 +257,14 @@ final class PeerConnections {
             if (facts.hear(peer, news)) {
                 saver.formatsChanged();
             }
-            introductions.hear(peer, news);
+            Introductions.Heard heard = introductions.hear(peer, news);
+            if (heard.hasFirstReport()) {
+                saver.saveSoon();
+            }
+            if (heard.contradictsOwn()) {
+                // The peer accepted this server before it knew of that mark. It rejects the next handshake.
+                connectionTo(peer).ifPresent(PeerConnection::reconnect);
+            }
             addresses.hear(peer, news.getMemberNamesList());
             if (news.getSlowFrames()) {
                 signOfLife(peer, news);

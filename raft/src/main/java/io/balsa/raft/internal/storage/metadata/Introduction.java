@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.storage.metadata;
 
 import io.balsa.raft.internal.peers.Lineage;
+import java.util.Arrays;
 
 /**
  * What a server tells about its data directory when a connection begins.
@@ -9,4 +10,9 @@ import io.balsa.raft.internal.peers.Lineage;
  * @param lineage its latest marks
  * @param joining whether it is empty and waits to be added to a group
  */
-public record Introduction(byte[] storeId, Lineage lineage, boolean joining) {}
+public record Introduction(byte[] storeId, Lineage lineage, boolean joining) {
+    /** Whether a reported mark belongs to another copy of this directory. */
+    public boolean lacks(byte[] reportedStoreId, Lineage mark) {
+        return Arrays.equals(storeId, reportedStoreId) && !lineage.continues(mark);
+    }
+}

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.storage.metadata;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.Lineage;
+import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.LinesFile;
 import io.balsa.raft.internal.storage.files.Syncer;
@@ -27,6 +28,9 @@ import java.util.function.Predicate;
  * Remembers, also across restarts, the data directory of each server that this one has met, and its latest marks. The first
  * contact counts. A server that returns with another directory, or with an old copy, has lost its votes or part of its log.
  * The group could then elect two leaders, or lose acknowledged entries. Thread-safe.
+ *
+ * <p>It also remembers the marks that others report of a server that this one has not met. That server does not count
+ * as met, and may come with any directory. But if it comes with the reported one, that must continue the marks.
  */
 public final class KnownPeers {
     private static final String HEADER = "balsa-known-peers 1";
@@ -46,12 +50,19 @@ public final class KnownPeers {
     private record Known(String storeId, List<Lineage> lineages) {}
 
     /** The largest number of lineages that are kept for one directory. */
-    private static final int MAX_LINEAGES = 4;
+    private static final int MAX_LINEAGES = 5;
+
+    /**
+     * The largest number of directories that are kept for a server that was only reported. Reports differ after a wipe.
+     */
+    private static final int MAX_REPORTED_DIRECTORIES = 2;
 
     private final Path file;
     private final Syncer syncer;
     private final KnownFormats formats;
     private final Map<NodeId, Known> directories = new TreeMap<>();
+    /** The directories that others have reported. An entry counts only while {@link #directories} lacks its server. */
+    private final Map<NodeId, List<Known>> reported = new TreeMap<>();
     /** The servers that {@link #MAX_STRANGERS} does not count: current and former members, and those in the file at the start. */
     private final Set<NodeId> exempt = new HashSet<>();
 
@@ -64,6 +75,8 @@ public final class KnownPeers {
     private final Object writing = new Object();
     /** The content of the files. Replaced by the thread that writes them. */
     private volatile Map<NodeId, Known> saved = Map.of();
+    /** The reports in the second file. Used by the thread that writes. */
+    private List<String> savedReports = List.of();
     /** Whether a write failed, so that the files may have the old or the new content. Used by the thread that writes. */
     private boolean inDoubt;
 
@@ -94,6 +107,7 @@ public final class KnownPeers {
         known.read(file, HEADER, (peer, words) -> known.directories.put(peer, new Known(words[1], List.of())), 2);
         known.read(lineagesOf(file), LINEAGES_HEADER, known::readLineage, 3);
         known.saved = new TreeMap<>(known.directories);
+        known.savedReports = known.reportLines();
         known.exempt(known.saved.keySet());
         return known;
     }
@@ -125,12 +139,15 @@ public final class KnownPeers {
     }
 
     /**
-     * The first file is written before the second. So after a crash, a line of the second may belong to a directory that the
-     * first no longer has.
+     * A line of the second file is a report if the first lacks its server; versions of Balsa that keep no reports skip
+     * it. The first file is written before the second. So after a crash, a line may belong to a directory that the
+     * first has replaced.
      */
     private void readLineage(NodeId peer, String[] words) {
         Known known = directories.get(peer);
-        if (known != null && known.storeId().equals(words[1])) {
+        if (known == null) {
+            putReported(peer, with(asReported(peer, words[1]), Lineage.decode(words[2])));
+        } else if (known.storeId().equals(words[1])) {
             directories.put(peer, with(known, Lineage.decode(words[2])));
         }
     }
@@ -212,7 +229,7 @@ public final class KnownPeers {
             } else {
                 now = before != null && before.storeId().equals(hex(introduction))
                         ? before
-                        : new Known(hex(introduction), List.of());
+                        : asReported(peer, hex(introduction));
             }
             directories.put(peer, now);
         }
@@ -230,7 +247,10 @@ public final class KnownPeers {
                 return Verdict.TOO_MANY;
             }
             // The peer had data when it became a voter. A process that comes under its name without data has lost them.
-            return introduction.joining() && votes && !founding ? Verdict.OTHER_DIRECTORY : Verdict.KNOWN;
+            if (introduction.joining() && votes && !founding) {
+                return Verdict.OTHER_DIRECTORY;
+            }
+            known = asReported(peer, hex(introduction));
         }
         if (known.storeId().equals(GIVEN_UP)) {
             return Verdict.GIVEN_UP;
@@ -262,6 +282,7 @@ public final class KnownPeers {
      * the disk; see {@link #save}.
      */
     public synchronized void forgetMarks(Collection<NodeId> removed) {
+        removed.forEach(reported::remove);
         removed.forEach(
                 peer -> directories.computeIfPresent(peer, (id, known) -> new Known(known.storeId(), List.of())));
     }
@@ -281,23 +302,83 @@ public final class KnownPeers {
     }
 
     /**
-     * Takes note of the latest mark of a known directory. A report from a third server does not prove that the directory
+     * Takes note of the latest mark of a directory. A report from a third server does not prove that the directory
      * continued from the state known here. So both are kept, and the peer's next call must continue both. Never waits for the
      * disk; see {@link #save}.
      *
      * @param fromItself whether the peer itself reports it, on a connection that was accepted
+     * @return whether it is the first report of a server that this one has not met, and so should be saved soon
      */
-    public synchronized void hear(NodeId peer, byte[] storeId, Lineage latest, boolean fromItself) {
+    public synchronized boolean hear(NodeId peer, byte[] storeId, Lineage latest, boolean fromItself) {
+        if (storeId.length != NodeIdentity.ID_BYTES || isStranger(peer, storeId) || latest.number() == 0) {
+            return false;
+        }
         Known known = directories.get(peer);
-        if (known == null || isStranger(peer, storeId) || latest.number() == 0) {
-            return;
+        if (known != null) {
+            directories.put(
+                    peer,
+                    fromItself
+                            ? new Known(known.storeId(), after(known.lineages(), latest))
+                            : withReport(known, latest));
+            return false;
         }
-        if (fromItself) {
-            directories.put(peer, new Known(known.storeId(), after(known.lineages(), latest)));
-        } else if (known.lineages().stream().noneMatch(lineage -> lineage.continues(latest))
-                && known.lineages().size() < MAX_LINEAGES) {
-            directories.put(peer, with(known, latest));
+        boolean isFirst = !reported.containsKey(peer);
+        if (isFirst && reported.size() >= MAX_STRANGERS && !exempt.contains(peer)) {
+            return false;
         }
+        putReported(peer, withReport(asReported(peer, HexFormat.of().formatHex(storeId)), latest));
+        return isFirst;
+    }
+
+    /**
+     * Adds a third server's report, if it is news. The last place follows the directory, however long only others hear
+     * from it.
+     */
+    private static Known withReport(Known known, Lineage latest) {
+        List<Lineage> lineages = known.lineages();
+        if (lineages.stream().anyMatch(lineage -> lineage.continues(latest))) {
+            return known;
+        }
+        if (lineages.size() < MAX_LINEAGES) {
+            return with(known, latest);
+        }
+        return latest.number() > lineages.get(MAX_LINEAGES - 1).number()
+                ? with(new Known(known.storeId(), lineages.subList(0, MAX_LINEAGES - 1)), latest)
+                : known;
+    }
+
+    /** A directory with the marks that others have reported of it, if any. */
+    private Known asReported(NodeId peer, String storeId) {
+        return reported.getOrDefault(peer, List.of()).stream()
+                .filter(known -> known.storeId().equals(storeId))
+                .findFirst()
+                .orElseGet(() -> new Known(storeId, List.of()));
+    }
+
+    private void putReported(NodeId peer, Known now) {
+        List<Known> all = reported.computeIfAbsent(peer, id -> new ArrayList<>());
+        if (!all.contains(now)) {
+            all.removeIf(known -> known.storeId().equals(now.storeId()));
+            all.add(now);
+            if (all.size() > MAX_REPORTED_DIRECTORIES) {
+                all.remove(0);
+            }
+        }
+    }
+
+    private void forEachReported(BiConsumer<NodeId, Known> action) {
+        reported.forEach((peer, all) -> {
+            if (!directories.containsKey(peer)) {
+                all.forEach(known -> action.accept(peer, known));
+            }
+        });
+    }
+
+    /** The marks that a peer's directory must continue. */
+    public synchronized List<Lineage> marksOf(NodeId peer) {
+        Known met = directories.get(peer);
+        return (met == null ? reported.getOrDefault(peer, List.of()) : List.of(met))
+                .stream().flatMap(known -> known.lineages().stream()).toList();
     }
 
     /** Replaces the peer's own last report. Reports of others stay, unless they are the same. */
@@ -318,15 +399,17 @@ public final class KnownPeers {
         return lineages;
     }
 
-    /** Passes the latest marks of all directories to a listener. */
+    /** Passes the latest marks of all directories to a listener, also of those that were only reported. */
     public synchronized void forEachLatest(LatestMark listener) {
-        directories.forEach((peer, known) -> {
+        BiConsumer<NodeId, Known> tell = (peer, known) -> {
             if (!known.storeId().equals(GIVEN_UP)) {
                 known.lineages()
                         .forEach(lineage ->
                                 listener.tell(peer, HexFormat.of().parseHex(known.storeId()), lineage.latest()));
             }
-        });
+        };
+        directories.forEach(tell);
+        forEachReported(tell);
     }
 
     /** Receives the latest mark of a directory. */
@@ -386,7 +469,7 @@ public final class KnownPeers {
      * @return whether another directory was known
      */
     public synchronized boolean replace(NodeId peer, String storeId) {
-        Known now = new Known(storeId.isEmpty() ? GIVEN_UP : storeId, List.of());
+        Known now = asReported(peer, storeId.isEmpty() ? GIVEN_UP : storeId);
         Known before = directories.get(peer);
         return (before == null || !before.storeId().equals(now.storeId())) && directories.put(peer, now) != null;
     }
@@ -426,12 +509,14 @@ public final class KnownPeers {
     public void save() {
         synchronized (writing) {
             Map<NodeId, Known> present;
+            List<String> reports;
             synchronized (this) {
                 present = new TreeMap<>(directories);
+                reports = reportLines();
             }
             if (file != null) {
                 try {
-                    write(present);
+                    write(present, reports);
                 } catch (IOException e) {
                     inDoubt = true;
                     throw DurableFiles.writeFailure("write", file, e);
@@ -439,16 +524,27 @@ public final class KnownPeers {
             }
             inDoubt = false;
             saved = present;
+            savedReports = reports;
+            synchronized (this) {
+                reported.keySet().removeAll(present.keySet());
+            }
         }
     }
 
-    private void write(Map<NodeId, Known> present) throws IOException {
+    private List<String> reportLines() {
+        List<String> lines = new ArrayList<>();
+        forEachReported((peer, known) -> lines.addAll(lineageLines(peer, known)));
+        return lines;
+    }
+
+    private void write(Map<NodeId, Known> present, List<String> reports) throws IOException {
         List<String> directoryLines = lines(present, KnownPeers::directoryLine);
         if (inDoubt || !directoryLines.equals(lines(saved, KnownPeers::directoryLine))) {
             LinesFile.write(file, HEADER, directoryLines, syncer);
         }
         List<String> lineageLines = lines(present, KnownPeers::lineageLines);
-        if (inDoubt || !lineageLines.equals(lines(saved, KnownPeers::lineageLines))) {
+        if (inDoubt || !lineageLines.equals(lines(saved, KnownPeers::lineageLines)) || !reports.equals(savedReports)) {
+            lineageLines.addAll(reports);
             LinesFile.write(lineagesOf(file), LINEAGES_HEADER, lineageLines, syncer);
         }
     }

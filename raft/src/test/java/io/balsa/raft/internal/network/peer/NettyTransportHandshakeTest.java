@@ -4,6 +4,7 @@ import static io.balsa.raft.internal.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.WarningGrace;
@@ -365,19 +366,7 @@ class NettyTransportHandshakeTest {
     @Tag("case-91")
     void aMarkThatOvertakesTheHelloDoesNotMakeTheDirectoryAnOldCopy() throws IOException {
         Lineage start = Lineage.NONE.next(1);
-        TransportLimits patient = new TransportLimits(64 << 10, 1000, 1 << 20, 100, 60_000, 60_000, 60_000, 1, 20);
-        NettyTransport b = new NettyTransport(
-                new NodeIdentity("test", B, NodeIdentity.randomId(), NodeIdentity.randomId(), "", start),
-                ANY_PORT,
-                Map.of(),
-                patient,
-                KnownPeers.inMemory(),
-                ProtocolVersions.CURRENT,
-                Tls.NONE,
-                threads,
-                false,
-                logNanos::get);
-        open.add(b);
+        NettyTransport b = patientTransport(B, NodeIdentity.randomId(), start, KnownPeers.inMemory());
         RecordingReceiver received = new RecordingReceiver();
         b.start(received);
         HandshakenListener a = listener();
@@ -396,6 +385,104 @@ class NettyTransportHandshakeTest {
                 await().until(() -> !received.refusals.isEmpty());
             }
         }
+    }
+
+    @Test
+    void aMarkThatOvertakesTheReplyDoesNotMakeThePeersDirectoryAnOldCopy() throws IOException {
+        byte[] store = NodeIdentity.randomId();
+        Lineage start = Lineage.NONE.next(1);
+        Introduction ofA = new Introduction(store, start, false);
+        KnownPeers known = KnownPeers.inMemory();
+        known.meet(A, ofA, false, true);
+        NettyTransport b = patientTransport(B, NodeIdentity.randomId(), start, known);
+        b.start(new RecordingReceiver());
+        HandshakenListener a = listener();
+        b.setPeer(A, a.address());
+        HelloReply reply = PeerHandshake.introduce(
+                welcome("a").setStoreId(ByteString.copyFrom(store)).build(), ofA);
+
+        try (RawConnection first = new RawConnection(a.server.accept())) {
+            first.readFrame(Hello.parser());
+            known.hear(A, store, start.next(2).latest(), true);
+            first.writeFrame(reply);
+            try (RawConnection second = new RawConnection(a.server.accept())) {
+                second.readFrame(Hello.parser());
+                assertThat(b.obstacle(A)).isEmpty();
+                assertThat(warningsWith("old copy")).isEmpty();
+
+                second.writeFrame(reply);
+                awaitOneWarning("the data directory of node a is an old copy");
+            }
+        }
+    }
+
+    @Test
+    void aReportOfAnUnknownVoterIsSavedAndRejectsItsOldCopy(@TempDir Path directory) {
+        byte[] store = NodeIdentity.randomId();
+        Lineage start = Lineage.NONE.next(1);
+        Path file = directory.resolve("known-peers");
+        NettyTransport joiner = patientTransport(A, NodeIdentity.randomId(), start, KnownPeers.open(file));
+        joiner.start(new RecordingReceiver());
+        connect(witnessOf(new Introduction(store, start.next(2), false)), A, joiner);
+        await().until(() -> !KnownPeers.open(file).marksOf(B).isEmpty());
+
+        RecordingReceiver atCopy = new RecordingReceiver();
+        NettyTransport copy = patientTransport(B, store, start.next(3), KnownPeers.inMemory());
+        copy.start(atCopy);
+        connect(copy, A, joiner);
+        await().untilAsserted(
+                        () -> assertThat(atCopy.refusals).anyMatch(text -> text.contains("node b is an old copy")));
+        assertThat(atCopy.welcomes).isEmpty();
+        joiner.close();
+    }
+
+    @Test
+    void aCopyThatWasAcceptedBeforeTheReportCameLosesItsConnection() {
+        byte[] store = NodeIdentity.randomId();
+        Lineage start = Lineage.NONE.next(1);
+        NettyTransport joiner = transport(A);
+        joiner.start(new RecordingReceiver());
+        joiner.updateMembers(Configuration.of(List.of(A, B, C)));
+        RecordingReceiver atCopy = new RecordingReceiver();
+        NettyTransport copy = transport(
+                new NodeIdentity("test", B, store, NodeIdentity.randomId(), "", start.next(9)),
+                Map.of(),
+                KnownPeers.inMemory(),
+                ProtocolVersions.CURRENT);
+        copy.start(atCopy);
+        connect(copy, A, joiner);
+        connect(joiner, B, copy);
+        await().until(() -> atCopy.welcomes.contains(A));
+
+        connect(witnessOf(new Introduction(store, start.next(2).next(3), false)), A, joiner);
+        await().untilAsserted(
+                        () -> assertThat(atCopy.refusals).anyMatch(text -> text.contains("node b is an old copy")));
+    }
+
+    /** Starts node c, which has met this directory of the voter b. */
+    private NettyTransport witnessOf(Introduction ofB) {
+        KnownPeers known = KnownPeers.inMemory();
+        known.meet(B, ofB, false, true);
+        NettyTransport witness = patientTransport(C, NodeIdentity.randomId(), Lineage.NONE.next(1), known);
+        witness.start(new RecordingReceiver());
+        witness.updateMembers(Configuration.of(List.of(B, C)));
+        return witness;
+    }
+
+    private NettyTransport patientTransport(NodeId node, byte[] store, Lineage lineage, KnownPeers known) {
+        NettyTransport transport = new NettyTransport(
+                new NodeIdentity("test", node, store, NodeIdentity.randomId(), "", lineage),
+                ANY_PORT,
+                Map.of(),
+                new TransportLimits(64 << 10, 1000, 1 << 20, 100, 60_000, 60_000, 60_000, 1, 20),
+                known,
+                ProtocolVersions.CURRENT,
+                Tls.NONE,
+                threads,
+                false,
+                logNanos::get);
+        open.add(transport);
+        return transport;
     }
 
     @Test

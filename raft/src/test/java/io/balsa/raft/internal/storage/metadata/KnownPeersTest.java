@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -118,6 +119,117 @@ class KnownPeersTest {
         deceived.hear(B, STORE, FIRST.next(2).latest(), false);
         deceived.hear(B, STORE, copy.next(5).latest(), true);
         assertThat(meet(deceived, copy.next(5).next(6))).isEqualTo(Verdict.DIVIDED_DIRECTORY);
+    }
+
+    @Test
+    void anOldCopyIsRejectedByAServerThatOnlyHeardOfTheDirectory() {
+        Lineage latest = FIRST.next(2);
+        Introduction copy = introduction(STORE, FIRST.next(3));
+        KnownPeers told = KnownPeers.open(file());
+        assertThat(told.hear(B, STORE, latest.latest(), false)).isTrue();
+        assertThat(told.hear(B, STORE, latest.latest(), false)).isFalse();
+        told.save();
+        KnownPeers secondHand = KnownPeers.inMemory();
+        told.forEachLatest((peer, storeId, mark) -> secondHand.hear(peer, storeId, mark, false));
+
+        for (KnownPeers known : List.of(told, KnownPeers.open(file()), secondHand)) {
+            assertThat(known.meet(B, copy, false, true)).isEqualTo(Verdict.OLD_DIRECTORY);
+            assertThat(known.reach(B, copy, false, true)).isEqualTo(Verdict.OLD_DIRECTORY);
+            assertThat(known.hasMet(B)).isFalse();
+            assertThat(known.accepted()).isEmpty();
+
+            assertThat(known.reach(B, introduction(STORE, latest), false, true)).isEqualTo(Verdict.KNOWN);
+            assertThat(known.meet(B, copy, false, true)).isEqualTo(Verdict.OLD_DIRECTORY);
+            assertThat(meet(known, latest.next(4))).isEqualTo(Verdict.KNOWN);
+        }
+    }
+
+    @Test
+    void aReportOfAnotherDirectoryRejectsNobodyAndHidesNoOtherReport() {
+        KnownPeers known = KnownPeers.inMemory();
+        known.hear(B, OTHER_STORE, FIRST.next(8).next(9).latest(), false);
+        known.hear(B, STORE, FIRST.next(2).latest(), false);
+        assertThat(known.isStranger(B, NodeIdentity.randomId())).isFalse();
+        assertThat(meet(known, FIRST.next(3))).isEqualTo(Verdict.OLD_DIRECTORY);
+        assertThat(meet(known, FIRST.next(2))).isEqualTo(Verdict.KNOWN);
+
+        for (boolean founding : List.of(false, true)) {
+            KnownPeers other = KnownPeers.inMemory();
+            other.onExchange(peer -> {
+                throw new AssertionError("no directory was known");
+            });
+            other.hear(B, OTHER_STORE, FIRST.next(8).latest(), false);
+            assertThat(other.meet(B, introduction(STORE, FIRST), founding, true))
+                    .isEqualTo(Verdict.KNOWN);
+        }
+    }
+
+    @Test
+    void aReportedServerRejoinsUnderANewIdAndItsReportsGoWithItsRemoval() {
+        KnownPeers known = KnownPeers.open(file());
+        known.hear(B, STORE, FIRST.next(2).latest(), false);
+        known.save();
+        NodeId rejoined = B.onNewDisk(HexFormat.of().formatHex(OTHER_STORE)).orElseThrow();
+        assertThat(known.meet(rejoined, new Introduction(OTHER_STORE, FIRST, true), false, false))
+                .isEqualTo(Verdict.KNOWN);
+
+        known.forgetMarks(List.of(B));
+        known.save();
+        assertThat(KnownPeers.open(file()).marksOf(B)).isEmpty();
+    }
+
+    @Test
+    void aDirectoryThatTheHostsAgreedOnKeepsItsReports() {
+        KnownPeers known = KnownPeers.inMemory();
+        known.hear(B, STORE, FIRST.next(2).latest(), false);
+        known.replace(B, HexFormat.of().formatHex(STORE));
+        known.save();
+        assertThat(meet(known, FIRST.next(3))).isEqualTo(Verdict.OLD_DIRECTORY);
+    }
+
+    @Test
+    void reportsFollowADirectoryThatOnlyOthersHearFrom() {
+        KnownPeers known = KnownPeers.inMemory();
+        Lineage copy = FIRST;
+        for (int mark = 2; mark < 20; mark++) {
+            copy = copy.next(mark);
+            known.hear(B, STORE, copy.latest(), false);
+        }
+        known.hear(B, STORE, copy.next(20).latest(), false);
+        assertThat(known.marksOf(B)).hasSize(5);
+        assertThat(meet(known, copy.next(21))).isEqualTo(Verdict.OLD_DIRECTORY);
+        assertThat(meet(known, copy.next(20))).isEqualTo(Verdict.KNOWN);
+    }
+
+    @Test
+    void reportsAreBoundedAndKeepNobodyOut() throws IOException {
+        KnownPeers known = KnownPeers.open(file());
+        known.hear(NodeId.of("huge"), new byte[1000], FIRST, false);
+        for (int i = 0; i < 3 * 1100; i++) {
+            known.hear(NodeId.of("x" + i / 3), NodeIdentity.randomId(), FIRST, false);
+        }
+        known.save();
+        assertThat(Files.readAllLines(lineages())).hasSize(2 + 2 * 1024).noneMatch(line -> line.startsWith("huge"));
+
+        KnownPeers again = KnownPeers.open(file());
+        assertThat(again.hear(B, STORE, FIRST, false)).isFalse();
+        again.exempt(List.of(B));
+        assertThat(again.hear(B, STORE, FIRST, false)).as("a member").isTrue();
+        assertThat(meet(again, NodeId.of("c"), STORE)).isEqualTo(Verdict.KNOWN);
+    }
+
+    /**
+     * After a downgrade, a line in the first file would count as a meeting, and a line of another form as corruption.
+     */
+    @Test
+    void reportsAreOrdinaryLinesOfTheSecondFile() throws IOException {
+        KnownPeers known = KnownPeers.open(file());
+        known.hear(B, STORE, FIRST, false);
+        known.save();
+        assertThat(file()).doesNotExist();
+        assertThat(Files.readAllLines(lineages()))
+                .hasSize(3)
+                .startsWith("balsa-known-lineages 1", "b " + HexFormat.of().formatHex(STORE) + " " + FIRST.encode());
     }
 
     /** The latest directory is then refused too, so the error must not advise to look for it. */

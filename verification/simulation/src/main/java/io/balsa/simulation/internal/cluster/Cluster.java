@@ -155,7 +155,6 @@ public final class Cluster {
             return null;
         }
         SimulatedNode node = new SimulatedNode(this, nodes.size(), pace(clocks), true, former, Optional.empty());
-        nodes.forEach(other -> other.introduceTo(node));
         add(node);
         return node;
     }

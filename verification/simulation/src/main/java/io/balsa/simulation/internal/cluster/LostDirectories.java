@@ -120,7 +120,8 @@ public final class LostDirectories {
     private boolean isKnownToAll(SimulatedNode node, SimulatedNode.Copy copy) {
         return cluster.nodes().stream()
                 .filter(other -> other != node && !other.isRuined())
-                .allMatch(other -> other.directory().knowsThatIsOld(node.id(), copy.directory()));
+                .allMatch(other -> other.directory().knowsThatIsOld(node.id(), copy.directory())
+                        || other.directory().hasHeardThatIsOld(node.id(), copy.directory()));
     }
 
     /**

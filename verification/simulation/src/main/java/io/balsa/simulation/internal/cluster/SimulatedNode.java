@@ -58,9 +58,6 @@ public final class SimulatedNode {
     private final SimulatedDisk disk;
     private SimulatedDirectory directory;
 
-    /** The directory that an old copy has replaced. */
-    private Optional<SimulatedDirectory> beforeOldCopy = Optional.empty();
-
     /** The disk on which the process runs if its original disk was lost. */
     private Optional<SimulatedDisk> substitute = Optional.empty();
 
@@ -144,20 +141,8 @@ public final class SimulatedNode {
 
     /** Replaces the data directory by a copy. */
     void restore(Copy copy) {
-        beforeOldCopy = Optional.of(directory);
         replaceDisk(copy);
         note("gets an old copy of its disk");
-    }
-
-    /**
-     * Lets a new server recognize an old copy here, as all others do. Balsa does not promise that for a server that has
-     * never met the later directory, so the simulator leaves that case out.
-     */
-    void introduceTo(SimulatedNode added) {
-        beforeOldCopy.ifPresent(later -> {
-            added.directory.knownPeers().meet(id, later.introduction(false), false, false);
-            added.directory.letIn(id, later);
-        });
     }
 
     /** Deletes the data directory. */

@@ -6,6 +6,7 @@ import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.network.peer.BootstrapVerdict;
 import io.balsa.raft.internal.network.wire.MalformedFrameException;
 import io.balsa.raft.internal.network.wire.PeerCodec;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.internal.port.Identification;
 import io.balsa.raft.internal.port.Obstacle;
 import io.balsa.raft.internal.port.Refusal;
@@ -15,9 +16,11 @@ import io.balsa.raft.port.Transport;
 import io.balsa.simulation.internal.machines.SimulatedDirectory;
 import io.balsa.simulation.internal.world.Describe;
 import io.balsa.simulation.internal.world.World;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +37,7 @@ import java.util.stream.Collectors;
 final class SimulatedTransport implements Transport, Identification {
     private static final long MILLI = 1_000_000;
     private static final long NEXT_ATTEMPT_NANOS = 500 * MILLI;
+    private static final long KEEP_ALIVE_NANOS = 500 * MILLI;
 
     private final Cluster cluster;
     private final SimulatedNode self;
@@ -41,6 +45,9 @@ final class SimulatedTransport implements Transport, Identification {
     private final BooleanSupplier gone;
     /** The processes that accept this one. */
     private final Map<NodeId, SimulatedTransport> links = new HashMap<>();
+
+    /** When each of these processes is due to get the marks that this one knows. */
+    private final Map<NodeId, Long> keepAliveDueNanos = new HashMap<>();
 
     private final Set<NodeId> greeting = new HashSet<>();
     private Configuration members = Configuration.EMPTY;
@@ -159,6 +166,7 @@ final class SimulatedTransport implements Transport, Identification {
                             verdict.name()));
         } else if (own == KnownPeers.Verdict.KNOWN) {
             links.put(id, peer);
+            keepAliveDueNanos.remove(id);
             isAdded |= hasAdded;
             receiver.onWelcome(id);
         }
@@ -238,7 +246,45 @@ final class SimulatedTransport implements Transport, Identification {
             return;
         }
         cluster.ledger().speaks(self, to, message);
-        cluster.network().sendMessage(self.index(), to.index(), bytes.length, () -> to.arrive(there.directory, bytes));
+        Runnable keepAlive = keepAliveTo(there);
+        cluster.network().sendMessage(self.index(), to.index(), bytes.length, () -> {
+            keepAlive.run();
+            to.arrive(there.directory, bytes);
+        });
+    }
+
+    private record Mark(NodeId node, byte[] storeId, Lineage latest) {}
+
+    /**
+     * The arrival of the voters' latest marks at a peer, if they are due. They travel with a message, so servers that
+     * exchange no messages learn less than real ones.
+     */
+    private Runnable keepAliveTo(SimulatedTransport there) {
+        NodeId peer = there.self.id();
+        long now = cluster.world().nowNanos();
+        if (now < keepAliveDueNanos.getOrDefault(peer, now)) {
+            return () -> {};
+        }
+        List<Mark> marks = new ArrayList<>();
+        directory.knownPeers().forEachLatest((node, storeId, latest) -> {
+            if (members.isVoter(node)) {
+                marks.add(new Mark(node, storeId, latest));
+            }
+        });
+        return () -> {
+            if (!there.hasEnded()) {
+                keepAliveDueNanos.put(peer, now + KEEP_ALIVE_NANOS);
+                marks.forEach(mark -> there.hear(self, mark));
+            }
+        };
+    }
+
+    private void hear(SimulatedNode from, Mark mark) {
+        if (!mark.node().equals(self.id())) {
+            directory.hear(mark.node(), mark.storeId(), mark.latest());
+        } else if (introduction().lacks(mark.storeId(), mark.latest()) && links.remove(from.id()) != null) {
+            greet(from);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.simulation.internal.machines;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.internal.storage.directory.MarkHistory;
 import io.balsa.raft.internal.storage.metadata.Introduction;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
@@ -20,6 +21,7 @@ public final class SimulatedDirectory {
     private final SplittableRandom random;
     private final KnownPeers knownPeers = KnownPeers.inMemory();
     private final Map<NodeId, Long> met = new HashMap<>();
+    private final Map<NodeId, Long> reported = new HashMap<>();
     private MarkHistory marks = MarkHistory.NONE;
 
     public SimulatedDirectory(SplittableRandom random) {
@@ -54,10 +56,23 @@ public final class SimulatedDirectory {
 
     /** Notes that this directory's server has let in the server of another one. */
     public void letIn(NodeId peer, SimulatedDirectory its) {
-        met.merge(peer, its.marks.lineage().number(), Math::max);
+        met.merge(peer, Math.max(its.marks.lineage().number(), reported.getOrDefault(peer, 0L)), Math::max);
     }
 
-    /** Whether this directory's server can recognize an old copy: it has met a later start of the copied directory. */
+    /** Takes a third server's report of a peer's latest mark. */
+    public void hear(NodeId peer, byte[] itsStoreId, Lineage latest) {
+        knownPeers.hear(peer, itsStoreId, latest, false);
+        reported.merge(peer, latest.number(), Math::max);
+    }
+
+    /** Whether a third server has reported a later start of a copied directory. */
+    public boolean hasHeardThatIsOld(NodeId peer, SimulatedDirectory copy) {
+        return reported.getOrDefault(peer, 0L) > copy.marks.lineage().number();
+    }
+
+    /**
+     * Whether this directory's server can recognize an old copy: it knew a later start when it last let that peer in.
+     */
     public boolean knowsThatIsOld(NodeId peer, SimulatedDirectory copy) {
         return met.getOrDefault(peer, 0L) > copy.marks.lineage().number();
     }

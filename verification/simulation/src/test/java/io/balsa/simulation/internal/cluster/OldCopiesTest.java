@@ -22,6 +22,25 @@ class OldCopiesTest {
         assertThat(node.status().orElseThrow().exclusion()).isPresent();
     }
 
+    @Test
+    void aVoterThatJoinedWhileAServerWasDownFormsNoMajorityWithItsOldCopy() {
+        SimulatedNode first = script.node(0);
+        SimulatedNode.Copy copy = script.copy(first);
+        first.kill();
+        script.settle();
+        script.replace(script.node(2));
+        SimulatedNode joiner = script.node(3);
+        assertThat(joiner.directory().knownPeers().hasMet(first.id())).isFalse();
+        script.node(1).kill();
+        script.node(2).kill();
+
+        first.restore(copy);
+        first.start();
+        script.settle();
+        assertThat(first.status().orElseThrow().exclusion()).isPresent();
+        assertThat(joiner.status().orElseThrow().leader()).isEmpty();
+    }
+
     /** Two such copies would elect a leader while the others are down, and no protocol could prevent that. */
     @Test
     void oldCopiesAreNeverAMajorityOfAFormerConfiguration() {

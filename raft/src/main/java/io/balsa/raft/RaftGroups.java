@@ -201,6 +201,9 @@ public final class RaftGroups implements AutoCloseable {
      * acknowledged before the call. A replica gets 10 minutes for its snapshot. A host without a key saves no group
      * from a host that has one.
      *
+     * <p>An existing backup is replaced, unless it can't be read, or is from another cluster or generation. Then it is
+     * renamed to {@code NAME.backup.kept-N}, and a warning is logged.
+     *
      * @param progress gets the name of each saved group, on the executor
      * @return fails with an {@link java.io.UncheckedIOException} that names the groups that were not saved; the others are
      * @throws IllegalArgumentException if the directory does not exist

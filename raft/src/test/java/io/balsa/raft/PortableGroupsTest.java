@@ -89,6 +89,25 @@ class PortableGroupsTest extends GroupFixture {
     }
 
     @Test
+    void aBackupFromBeforeARestoreIsKept() throws Exception {
+        RaftGroups host = openHost();
+        create(host, "teas");
+        Path backups = Files.createDirectory(data.resolve("backups"));
+        get(host.backup(backups));
+        get(Words.propose(group(host, "teas"), "name=green"));
+        get(host.backup(backups));
+        assertThat(backups.toFile().list()).containsExactly("teas.backup");
+        byte[] before = Files.readAllBytes(backups.resolve("teas.backup"));
+
+        get(host.restore("teas", backups.resolve("teas.backup")));
+        get(host.backup(backups));
+        get(host.backup(backups));
+
+        assertThat(backups.toFile().list()).containsExactlyInAnyOrder("teas.backup", "teas.backup.kept-1");
+        assertThat(backups.resolve("teas.backup.kept-1")).hasBinaryContent(before);
+    }
+
+    @Test
     void aBackupNeverReplacesThatOfAnotherGroup() throws Exception {
         RaftGroups host = openHost();
         create(host, "Acme");

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +66,98 @@ class BackupCommandsTest {
             assertThat(restored.run("kv", "get", "city").out()).isEqualTo("Lisbon\n");
             assertThat(restored.run("counter", "get", "visits").out()).isEqualTo("7\n");
             restored.run("kv", "put", "city", "Faro").succeeded();
+        }
+    }
+
+    @Test
+    void aBackupOfTheSameClusterIsReplacedInSilence() {
+        try (ServedNode node = start("orders")) {
+            assertThat(save(node)).isEmpty();
+            assertThat(save(node)).as("nothing has changed").isEmpty();
+            node.run("kv", "put", "city", "Lisbon").succeeded();
+            assertThat(save(node))
+                    .as("the first command has named the generation")
+                    .isEmpty();
+        }
+        try (ServedNode restarted = start("orders")) {
+            restarted.run("kv", "put", "river", "Tejo").succeeded();
+            assertThat(save(restarted)).isEmpty();
+        }
+        assertThat(kept(1)).doesNotExist();
+        assertThat(inspect(backup())).containsEntry("keys", 2);
+    }
+
+    @Test
+    void aBackupFromBeforeALossOfDataOrOfAnotherClusterIsKept() throws IOException {
+        try (ServedNode former = start("orders")) {
+            former.run("kv", "put", "city", "Lisbon").succeeded();
+            save(former);
+        }
+        byte[] good = Files.readAllBytes(backup());
+        long goodMillis = clockOf(backup());
+        try (ServedNode empty = place.start("orders", temporary.resolve("empty"))) {
+            assertThat(save(empty)).contains("as " + kept(1) + ", since it is from another generation");
+            assertThat(save(empty)).isEmpty();
+
+            // Once the new log is ahead in every respect, only the generation differs.
+            await().until(() -> {
+                empty.run("kv", "put", "city", "Porto").succeeded();
+                empty.run("kv", "put", "river", "Douro").succeeded();
+                return save(empty).isEmpty() && clockOf(backup()) > goodMillis;
+            });
+            Files.write(backup(), good);
+            assertThat(save(empty)).contains("as " + kept(2) + ", since it is from another generation");
+        }
+        try (ServedNode other = place.start("stock", temporary.resolve("stock"))) {
+            assertThat(save(other)).contains("as " + kept(3) + ", since it is a backup of cluster 'orders'");
+        }
+        assertThat(List.of(kept(1), kept(2)))
+                .allSatisfy(file -> assertThat(file).hasBinaryContent(good));
+        assertThat(inspect(kept(3))).containsEntry("keys", 2);
+        assertThat(inspect(backup())).containsEntry("cluster", "stock");
+    }
+
+    @Test
+    void aBackupThatCannotBeReadIsKept() throws IOException {
+        String older = "--key-file=" + Files.writeString(temporary.resolve("older.key"), "1".repeat(64));
+        String newer = "--key-file=" + Files.writeString(temporary.resolve("newer.key"), "2".repeat(64));
+        try (ServedNode node = start("orders")) {
+            node.run("kv", "put", "city", "Lisbon").succeeded();
+            save(node);
+            assertThat(save(node, older)).as("plaintext needs no key").isEmpty();
+            assertThat(save(node, older)).isEmpty();
+            assertThat(save(node, newer)).contains("as " + kept(1) + ", since it can't be read");
+            assertThat(save(node)).contains("as " + kept(2) + ", since it can't be read");
+
+            byte[] whole = Files.readAllBytes(backup());
+            Files.write(backup(), Arrays.copyOf(whole, whole.length - 1));
+            assertThat(save(node)).contains("as " + kept(3) + ", since it can't be read");
+        }
+        Cli.run("backup", "inspect", kept(1).toString(), older).succeeded();
+    }
+
+    /** Returns what the command has written to standard error. */
+    private String save(ServedNode node, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("backup", "save", backup().toString()));
+        arguments.addAll(List.of(options));
+        Cli.Result result = node.run(arguments.toArray(String[]::new));
+        result.succeeded();
+        return result.err();
+    }
+
+    private Path kept(int number) {
+        return temporary.resolve("orders.backup.kept-" + number);
+    }
+
+    private static Map<String, Object> inspect(Path file) {
+        return Cli.run("backup", "inspect", file.toString(), "--output", "json").json();
+    }
+
+    private static long clockOf(Path file) throws IOException {
+        try {
+            return BackupFile.open(file).metadata().timeMillis();
+        } catch (DamagedRecordException e) {
+            throw new IOException(e);
         }
     }
 

@@ -5,6 +5,8 @@ import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.platform.files.PortableNames;
 import io.balsa.raft.internal.storage.backup.BackupFile;
+import io.balsa.raft.internal.storage.backup.FormerBackups;
+import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
@@ -12,12 +14,15 @@ import io.balsa.server.TemporaryDirectory;
 import io.balsa.server.command.HostConnections;
 import io.balsa.server.command.OperatorCommand;
 import io.balsa.server.json.JsonObject;
+import io.balsa.statemachine.internal.snapshot.FormerState;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +37,8 @@ import picocli.CommandLine.Parameters;
             "The backup contains every write that was acknowledged before it started. Any node can serve "
                     + "it; if one fails, the next address in --cluster is tried.",
             "A node gets 10 minutes to write its snapshot; a member of a group gets only --timeout, if that is set.",
-            "An existing FILE is replaced only when the new backup is complete.",
+            "An existing FILE is replaced only when the new backup is complete. If it is from another cluster or"
+                    + " generation, or can't be read, it is kept as FILE.kept-N.",
             "If FILE is -, the backup is buffered in the temporary directory and then written to standard"
                     + " output; messages go to standard error."
         })
@@ -133,13 +139,31 @@ final class BackupSaveCommand extends OperatorCommand {
     }
 
     private BackupFile download(Path target) {
-        BackupDownload download = new BackupDownload(cluster, key.keys(), plaintext);
+        EncryptionKeys keys = key.keys();
+        BackupDownload download = new BackupDownload(cluster, keys, plaintext);
         try (TemporaryFiles temporary = new TemporaryFiles(TemporaryDirectory.beside(target, "backup"), output)) {
             BackupFile saved = download.to(temporary.path().resolve("backup"), failed.isEmpty());
             mayExposeData |= download.mayExposeData();
-            return saved.moveTo(target);
+            return new FormerBackups(keys, BackupSaveCommand::differInGeneration, output::note).replace(target, saved);
         } catch (IOException e) {
             throw unwritten(target, e);
+        }
+    }
+
+    /** A cluster gets its generation with its first command. A backup from before that has nothing to lose. */
+    private static boolean differInGeneration(BackupFile former, BackupFile saved) throws IOException {
+        Optional<FormerState.Content> before = contentOf(former);
+        if (before.equals(Optional.of(new FormerState.Content(0, 0, 0, 0, 0, 0, 0)))) {
+            return false;
+        }
+        return !before.map(FormerState.Content::generation)
+                .equals(contentOf(saved).map(FormerState.Content::generation));
+    }
+
+    /** Empty for an application's state. */
+    private static Optional<FormerState.Content> contentOf(BackupFile backup) throws IOException {
+        try (BufferedInputStream state = new BufferedInputStream(backup.state())) {
+            return FormerState.isOfBalsa(state) ? Optional.of(FormerState.count(state)) : Optional.empty();
         }
     }
 

@@ -9,6 +9,7 @@ import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.raft.internal.storage.backup.BackupWriter;
+import io.balsa.raft.internal.storage.backup.FormerBackups;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
@@ -77,6 +78,13 @@ public final class BackupTransfer {
 
     /** Blocks until the file is complete. The group is empty unless the node is a host of many groups. */
     public static BackupFile save(RaftService node, String group, Path file, EncryptionKeys keys) throws IOException {
+        return save(node, group, file, keys, Optional.empty());
+    }
+
+    /** @param formerBackups see {@link BackupWriter#publish(Optional)} */
+    static BackupFile save(
+            RaftService node, String group, Path file, EncryptionKeys keys, Optional<FormerBackups> formerBackups)
+            throws IOException {
         NodeStatus status = status(node).status();
         ClientResponse.SnapshotPart first =
                 partOf(node.submit(ClientRequest.SnapshotPart.FIRST).join());
@@ -88,7 +96,7 @@ public final class BackupTransfer {
                 group.isEmpty() ? "" : catalogEntry(node));
         try (BackupWriter writer = new BackupWriter(file, origin, keys)) {
             writer.copy(new Chunks(node, first));
-            return writer.publish();
+            return writer.publish(formerBackups);
         } catch (DamagedRecordException damage) {
             throw new NotSentException("what it sent is damaged: " + damage.getMessage());
         }

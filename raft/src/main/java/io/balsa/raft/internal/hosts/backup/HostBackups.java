@@ -1,10 +1,12 @@
 package io.balsa.raft.internal.hosts.backup;
 
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.platform.files.PortableNames;
 import io.balsa.raft.internal.storage.backup.BackupFile;
+import io.balsa.raft.internal.storage.backup.FormerBackups;
 import io.balsa.raft.storage.EncryptionKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -20,16 +23,19 @@ import java.util.function.Consumer;
 
 /** Saves all groups of a cluster on one of its hosts. Thread-safe. */
 public final class HostBackups implements AutoCloseable {
+    private static final Log LOG = Log.of(HostBackups.class);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
     private final BiFunction<HostAndPort, String, NettyRaftService> connector;
     private final EncryptionKeys keys;
+    private final FormerBackups formerBackups;
     private final Set<NettyRaftService> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     public HostBackups(BiFunction<HostAndPort, String, NettyRaftService> connector, EncryptionKeys keys) {
         this.connector = connector;
         this.keys = keys;
+        this.formerBackups = new FormerBackups(keys, FormerBackups.Generations.UNKNOWN, kept -> LOG.warn("{}", kept));
     }
 
     /** Blocks. A group that fails does not keep the others from being saved. */
@@ -74,7 +80,7 @@ public final class HostBackups implements AutoCloseable {
                 if (isClosed) {
                     throw new IOException("this host is closed");
                 } else if (sources.accepts(BackupTransfer.status(node), true)) {
-                    return BackupTransfer.save(node, group, file, keys);
+                    return BackupTransfer.save(node, group, file, keys, Optional.of(formerBackups));
                 }
             } catch (BackupTransfer.NotSentException e) {
                 reason = e.getMessage();

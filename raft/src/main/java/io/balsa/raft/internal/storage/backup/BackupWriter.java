@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Writes a {@link BackupFile}. The bytes go to a temporary file beside it, which gets the name of the backup when it is whole and durable.
@@ -73,12 +74,18 @@ public final class BackupWriter implements AutoCloseable {
      * @throws DamagedRecordException if the snapshot is damaged or incomplete
      */
     public BackupFile publish() throws IOException, DamagedRecordException {
+        return publish(Optional.empty());
+    }
+
+    /** Like {@link #publish()}, but {@code formerBackups} may keep a file that has the name already. */
+    public BackupFile publish(Optional<FormerBackups> formerBackups) throws IOException, DamagedRecordException {
         output.flush();
         raw.getFD().sync();
         raw.close();
-        BackupFile whole = BackupFile.open(temporary, keys).moveTo(file);
+        BackupFile whole = BackupFile.open(temporary, keys);
+        BackupFile named = formerBackups.isPresent() ? formerBackups.get().replace(file, whole) : whole.moveTo(file);
         published = true;
-        return whole;
+        return named;
     }
 
     /** Deletes the temporary file unless it was published. */

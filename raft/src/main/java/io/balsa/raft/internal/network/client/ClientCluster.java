@@ -13,6 +13,7 @@ import io.balsa.raft.internal.network.wire.ServerKind;
 import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The one cluster that all connections of a client use. Thread-safe.
@@ -49,8 +49,7 @@ public final class ClientCluster {
     private static final long FIRST_OF_SUCCESSORS = 1_000_000_000_000L;
 
     /**
-     * Once most servers have responded or failed, the others delay a round by this time at most. They may be without
-     * power.
+     * Once {@link #hasHeardEnough}, the other servers delay a round by this time at most. They may be without power.
      */
     private static final long STRAGGLER_MILLIS = 300;
 
@@ -226,11 +225,10 @@ public final class ClientCluster {
         if (!schedule(maxMillis, () -> over.complete(null))) {
             over.complete(null);
         }
-        AtomicInteger done = new AtomicInteger();
         responses
                 .values()
                 .forEach(response -> response.thenRun(() -> {
-                    if (done.incrementAndGet() == responses.size() / 2 + 1) {
+                    if (!over.isDone() && hasHeardEnough(responses.values())) {
                         schedule(STRAGGLER_MILLIS, () -> over.complete(null));
                     }
                 }));
@@ -254,6 +252,19 @@ public final class ClientCluster {
             }
             firstRound.complete(null);
         });
+    }
+
+    /**
+     * Whether most servers have responded or failed. Half of them are enough if one has responded, since that shows how
+     * long a handshake takes. So one of two addresses may be silent.
+     */
+    static boolean hasHeardEnough(Collection<? extends CompletableFuture<? extends Optional<?>>> responses) {
+        long done = responses.stream().filter(CompletableFuture::isDone).count();
+        return 2 * done > responses.size()
+                || (2 * done == responses.size()
+                        && responses.stream()
+                                .anyMatch(response ->
+                                        response.isDone() && response.join().isPresent()));
     }
 
     /** Returns false if the client has closed. */

@@ -311,6 +311,30 @@ class ClientClusterTest {
         assertThat(ask(services.get(1))).isInstanceOf(ClientResponse.Unavailable.class);
     }
 
+    /** @param servers for each, whether it has responded (r), has failed (f) or is silent (s) */
+    @ParameterizedTest
+    @CsvSource({
+        "rs, true",
+        "fs, false",
+        "ss, false",
+        "rss, false",
+        "rfs, true",
+        "ffs, true",
+        "rfss, true",
+        "ffss, false"
+    })
+    void aRoundWaitsOnlyBrieflyForTheLastHalfOfTheServers(String servers, boolean waitsBriefly) {
+        List<CompletableFuture<Optional<String>>> responses = new ArrayList<>();
+        for (String server : servers.split("", 0)) {
+            responses.add(
+                    server.equals("s")
+                            ? new CompletableFuture<>()
+                            : CompletableFuture.completedFuture(
+                                    Optional.of(server).filter("r"::equals)));
+        }
+        assertThat(ClientCluster.hasHeardEnough(responses)).isEqualTo(waitsBriefly);
+    }
+
     /** A server that takes connections and says nothing delays the first request, and does not prevent it. */
     @Test
     void aServerWithoutAnAnswerDoesNotKeepTheOthersFromServing() throws Exception {

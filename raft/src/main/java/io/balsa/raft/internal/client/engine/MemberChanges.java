@@ -26,13 +26,15 @@ import java.util.function.Function;
 
 /**
  * Changes the members or the leader of a group. If the leader refuses a change only for now, for example because a learner has not
- * caught up, this class tries again until the timeout.
+ * caught up, this class tries again until shortly before the timeout.
  */
 // Futures are compared by identity.
 @SuppressWarnings("CollectionUndefinedEquality")
 public final class MemberChanges {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** A leader may hold a request for a second. A retry with less time could end without its response. */
+    private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
     /** A former leader that hangs must not use up the timeout of a transfer. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
@@ -60,12 +62,14 @@ public final class MemberChanges {
     /**
      * @param send makes one attempt, with a timeout
      * @param whenDone completes the result, once the leader has reported success
+     * @param lastRetryNanos the latest time at which a retry begins
      */
     private record Change(
             String name,
             Function<Duration, CompletableFuture<ClientResponse.Administered>> send,
             Consumer<Change> whenDone,
             long endNanos,
+            long lastRetryNanos,
             CompletableFuture<Void> result) {
         NotAppliedException refused(String reason) {
             return new NotAppliedException(name + " was refused: " + reason);
@@ -143,15 +147,27 @@ public final class MemberChanges {
             Consumer<Change> whenDone,
             Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        attempt(new Change(name, send, whenDone, timer.nanoTime() + Durations.toNanos(timeout), result));
+        long timeoutNanos = Durations.toNanos(timeout);
+        long endNanos = timer.nanoTime() + timeoutNanos;
+        long lastRetryNanos = endNanos - Math.min(MIN_RETRY_NANOS, timeoutNanos / 4);
+        attempt(new Change(name, send, whenDone, endNanos, lastRetryNanos, result), Optional.empty());
         return result;
     }
 
-    private void attempt(Change change) {
+    /** @param before why the last attempt did not succeed, which is the result if there is no time for another */
+    private void attempt(Change change, Optional<RequestException> before) {
         CompletableFuture<Void> result = change.result();
+        if (before.isPresent() && timer.nanoTime() - change.lastRetryNanos() > 0) {
+            result.completeExceptionally(before.get());
+            return;
+        }
         Duration rest = Durations.atLeastOneMilli(Duration.ofNanos(change.endNanos() - timer.nanoTime()));
         CompletableFuture<?> unused = change.send().apply(rest).whenComplete((answer, failure) -> {
-            if (failure != null) {
+            if (failure instanceof OutcomeUnknownException && before.isPresent()) {
+                result.completeExceptionally(new OutcomeUnknownException(failure.getMessage() + "; before that, "
+                                + before.get().getMessage())
+                        .initCause(failure));
+            } else if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (answer instanceof ClientResponse.TransferTimedOut) {
                 result.completeExceptionally(
@@ -160,7 +176,8 @@ public final class MemberChanges {
             } else if (!(answer instanceof ClientResponse.Refused refused)) {
                 change.whenDone().accept(change);
             } else if (refused.tryAgain()) {
-                schedule(change, PAUSE_NANOS, () -> attempt(change), change.refused(refused.reason()));
+                RequestException rejection = change.refused(refused.reason());
+                schedule(change, PAUSE_NANOS, () -> attempt(change, Optional.of(rejection)), rejection);
             } else {
                 result.completeExceptionally(change.refused(refused.reason()));
             }
@@ -189,14 +206,12 @@ public final class MemberChanges {
                 transfer.result().complete(null);
                 return;
             }
-            Runnable next = leader.isPresent() ? () -> attempt(transfer) : () -> confirm(voter, transfer);
-            schedule(
-                    transfer,
-                    POLL_NANOS,
-                    next,
-                    new OutcomeUnknownException("the leader has stepped down for " + voter + ", but "
-                            + leader.map(id -> id + " leads now").orElse("this node knows no new leader")
-                            + "; check that " + voter + " runs, and reaches the other members"));
+            RequestException failure = new OutcomeUnknownException("the leader has stepped down for " + voter + ", but "
+                    + leader.map(id -> id + " leads now").orElse("this node knows no new leader")
+                    + "; check that " + voter + " runs, and reaches the other members");
+            Runnable next =
+                    leader.isPresent() ? () -> attempt(transfer, Optional.of(failure)) : () -> confirm(voter, transfer);
+            schedule(transfer, POLL_NANOS, next, failure);
         });
     }
 

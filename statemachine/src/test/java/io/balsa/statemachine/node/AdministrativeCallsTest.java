@@ -92,6 +92,8 @@ class AdministrativeCallsTest {
 
     private void addAndRemove(Member caller) {
         MembershipChange add = new MembershipChange.AddLearner(N4, addressOf(N4));
+        assertRejected(() -> caller.change.apply(new MembershipChange.AddLearner(N4, "127.0.0.1")), "host:port");
+        assertRejected(() -> caller.change.apply(new MembershipChange.Move(N3, "127.0.0.1:0")), "can't be 0");
         start(N4);
         change(caller, add, now -> now.isLearner(N4));
         change(caller, new MembershipChange.Move(N4, addressOf(N4)), now -> now.isLearner(N4));

@@ -43,6 +43,11 @@ public interface Identification {
         return Set.of();
     }
 
+    /** Why this transport could never connect to an address; empty if its form is right. */
+    default Optional<String> whyNoAddress(String address) {
+        return Optional.empty();
+    }
+
     /** Why there is no connection to a peer. Empty while there is a connection, and until the first attempt has ended. */
     Optional<Obstacle> obstacle(NodeId peer);
 

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.network.client;
 
 import io.balsa.raft.internal.base.heap.CoalescedTask;
 import io.balsa.raft.internal.network.client.PendingRequest.Copy;
+import io.balsa.raft.internal.network.wire.ClientCodec;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.LinkStatus;
 import io.balsa.raft.internal.port.RaftService;
@@ -10,6 +11,7 @@ import io.balsa.raft.port.ClientResponse;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -118,6 +120,10 @@ public final class ServerLink implements RaftService {
 
     /** @param group empty unless groups share this link */
     CompletableFuture<ClientResponse> submit(String group, ClientRequest request) {
+        Optional<String> malformed = ClientCodec.whyMalformed(request);
+        if (malformed.isPresent()) {
+            return CompletableFuture.completedFuture(new ClientResponse.Invalid(malformed.get()));
+        }
         PendingRequest sent = new PendingRequest(lastId.incrementAndGet(), request, times.timeoutMillis(request));
         sent.setGroup(group);
         if (sent.size() > limits.maxFrameBytes()) {

@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.core.InvariantViolation;
 import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.Identification;
 import io.balsa.raft.internal.port.Obstacle;
 import io.balsa.raft.internal.port.Refusal;
@@ -216,6 +217,16 @@ final class NettyGroupTransport implements Transport, Identification {
     @Override
     public Optional<Obstacle> obstacle(NodeId peer) {
         return all.obstacle(peer);
+    }
+
+    @Override
+    public Optional<String> whyNoAddress(String address) {
+        try {
+            HostAndPort.parseReachable(address);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(e.getMessage());
+        }
     }
 
     @Override

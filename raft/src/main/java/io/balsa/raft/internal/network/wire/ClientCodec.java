@@ -137,6 +137,24 @@ public final class ClientCodec {
         return frame.build();
     }
 
+    /**
+     * Why a server could not decode a request; empty if it can. It would close the connection, which leaves the outcome
+     * of all requests on it unknown.
+     */
+    public static Optional<String> whyMalformed(ClientRequest request) {
+        ClientRequest inner = request instanceof ClientRequest.Forward forward ? forward.request() : request;
+        // The constructors of all other requests check what the decoder does.
+        if (inner instanceof ClientRequest.ChangeMembership
+                || (inner instanceof ClientRequest.Read read && read.minIndex() < 0)) {
+            try {
+                requestOf(toFrame(0, inner));
+            } catch (MalformedFrameException e) {
+                return Optional.of(e.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
     public static ClientRequest fromFrame(ClientRequestFrame frame) throws MalformedFrameException {
         ClientRequest request = requestOf(frame);
         return frame.getForward() && ClientRequest.Forward.allows(request)

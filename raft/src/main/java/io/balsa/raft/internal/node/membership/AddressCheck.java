@@ -20,6 +20,11 @@ public final class AddressCheck {
             NodeId self, ClientRequest request, Configuration members, Transport transport) {
         if (!(request instanceof ClientRequest.ChangeMembership change)) {
             return Optional.empty();
+        }
+        Optional<String> malformed = addressIn(change.change())
+                .flatMap(address -> transport.identification().flatMap(peers -> peers.whyNoAddress(address)));
+        if (malformed.isPresent()) {
+            return Optional.of(new ClientResponse.Refused(false, malformed.get()));
         } else if (change.change() instanceof MembershipChange.AddLearner add) {
             return members.isMember(add.id()) || members.removed().contains(add.id())
                     ? Optional.empty()
@@ -28,6 +33,13 @@ public final class AddressCheck {
         return change.change() instanceof MembershipChange.Move move && members.isMember(move.id())
                 ? refuse(self, move, transport)
                 : Optional.empty();
+    }
+
+    private static Optional<String> addressIn(MembershipChange change) {
+        if (change instanceof MembershipChange.AddLearner add) {
+            return Optional.of(add.address()).filter(address -> !address.isEmpty());
+        }
+        return change instanceof MembershipChange.Move move ? Optional.of(move.address()) : Optional.empty();
     }
 
     private static Optional<ClientResponse> refuse(NodeId self, MembershipChange.Move move, Transport transport) {

@@ -3,6 +3,8 @@ package io.balsa.raft.internal.network.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -11,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
@@ -193,6 +196,26 @@ class ServerLinkTest {
         loop.run(2_500);
         assertThat(command).isDone();
         assertThat(link.linkStatus().replacements()).isOne();
+    }
+
+    @Test
+    void aRequestThatAServerCouldNotDecodeIsRejectedWithTheCauseAndNotSent() {
+        ClientRequest add =
+                new ClientRequest.ChangeMembership(new MembershipChange.AddLearner(NodeId.of("n4"), "127.0.0.1"));
+        Map<ClientRequest, String> causes = Map.of(
+                add,
+                "host:port",
+                new ClientRequest.Forward(add),
+                "host:port",
+                new ClientRequest.ChangeMembership(new MembershipChange.Move(NodeId.of("n4"), "host:0")),
+                "can't be 0",
+                new ClientRequest.Read(ReadConsistency.SESSION, -1, new byte[0], 1_000),
+                "a negative minimal index");
+        causes.forEach((request, cause) -> assertThat(link.submit(request).getNow(null))
+                .isInstanceOfSatisfying(ClientResponse.Invalid.class, invalid -> assertThat(invalid.reason())
+                        .contains(cause)));
+        loop.run(100);
+        assertThat(connections).allMatch(connection -> connection.requests.isEmpty());
     }
 
     @Test

@@ -224,7 +224,10 @@ public final class Balsa {
     /** Quotes nothing that may be a password, as in {@code --password=…} and {@code user add alice …}. */
     private static String unmatchedName(UnmatchedArgumentException failure) {
         String word = failure.getUnmatched().get(0);
-        if (word.startsWith("-")) {
+        if (word.contains("-----") || word.matches("[A-Za-z0-9+/=\\s]{60,}")) {
+            // A shell splits a key in PEM or base64 into such words.
+            return "an argument that may be part of a key";
+        } else if (word.startsWith("-")) {
             return "'" + word.split("=", 2)[0] + "'";
         }
         boolean setsPassword = failure.getCommandLine().getCommandSpec().findOption("--new-password-file") != null;

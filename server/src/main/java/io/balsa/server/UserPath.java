@@ -34,6 +34,22 @@ public final class UserPath {
         return Path.of(text);
     }
 
+    /**
+     * Reads the path of a secret. A failure does not quote the text, which may be the secret itself.
+     *
+     * @throws IllegalArgumentException if it is no path
+     */
+    public static Path ofSecret(String text) {
+        try {
+            return of(text);
+        } catch (InvalidPathException e) {
+            throw new IllegalArgumentException("the value cannot be used as a file name: " + e.getReason()
+                    + ". If it is a path with other characters than ASCII, set LC_ALL=C.UTF-8");
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage().replace("'" + text + "'", "the value"));
+        }
+    }
+
     private static Path replaced(String text) {
         if (text.equals(HOME) || text.startsWith(HOME + "/") || text.startsWith(HOME + File.separator)) {
             return Path.of(home() + text.substring(HOME.length()));

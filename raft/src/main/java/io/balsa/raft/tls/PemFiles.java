@@ -1,6 +1,8 @@
 package io.balsa.raft.tls;
 
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import io.balsa.raft.internal.network.tls.Der;
+import io.balsa.raft.internal.network.tls.TlsFileContent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -173,19 +175,30 @@ public final class PemFiles {
     }
 
     public static String read(Path file) {
+        byte[] content;
         try {
-            if (Files.size(file) > MAX_BYTES) {
-                throw new TlsFileException(file, "is larger than 1 MiB; is this the right file?", null);
-            }
-            return normalized(Files.readAllBytes(file));
-        } catch (NoSuchFileException e) {
-            throw new TlsFileException(file, "no such file", e);
-        } catch (AccessDeniedException e) {
-            throw new TlsFileException(file, "may not be read by the user of this process" + owner(file), e);
+            content = TlsFileContent.read(file, MAX_BYTES);
         } catch (IOException e) {
-            String problem = Files.isDirectory(file) ? "is a directory" : "can't be read: " + e;
-            throw new TlsFileException(file, problem, e);
+            // The cause would quote the path too.
+            throw SecretPaths.mayBeKey(file.toString())
+                    ? new TlsFileException(SecretPaths.namesNoFile("the setting for the cluster key or a TLS file"))
+                    : new TlsFileException(file, whyUnreadable(file, e), e);
         }
+        if (content.length > MAX_BYTES) {
+            throw new TlsFileException(file, "is larger than 1 MiB; is this the right file?", null);
+        } else if (content.length == 0 && !Files.isRegularFile(file)) {
+            throw new TlsFileException(file, "is empty; if it is a pipe, check the command that writes to it", null);
+        }
+        return normalized(content);
+    }
+
+    private static String whyUnreadable(Path file, IOException failure) {
+        if (failure instanceof NoSuchFileException) {
+            return "no such file";
+        } else if (failure instanceof AccessDeniedException) {
+            return "may not be read by the user of this process" + owner(file);
+        }
+        return Files.isDirectory(file) ? "is a directory" : "can't be read: " + failure;
     }
 
     /**

@@ -9,4 +9,9 @@ public final class TlsFileException extends IllegalArgumentException {
     TlsFileException(Path file, String problem, Throwable cause) {
         super(file + ": " + problem, cause);
     }
+
+    /** For a path that must not be quoted. */
+    TlsFileException(String message) {
+        super(message);
+    }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.tls;
 
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -8,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The PEM files with which a node or a client uses TLS. They are read again after they have changed, so a certificate is renewed without a
  * restart. Most clusters need only {@link #clusterKey}; the other methods take the certificates of your own CA.
- * Immutable.
+ * A file may be a pipe, which the process reads once. Immutable.
  *
  * @param certificate the certificate of this process, followed by those of intermediate authorities if there are any; empty for a
  *     client without one, and with a cluster key
@@ -66,5 +67,16 @@ public record TlsOptions(
      */
     public TlsOptions withAnonymousClients() {
         return new TlsOptions(certificate, key, authority, false);
+    }
+
+    /** Hides a path that names no file and may be a key itself. */
+    @Override
+    public String toString() {
+        return "TlsOptions[certificate=" + certificate.map(TlsOptions::shown) + ", key=" + key.map(TlsOptions::shown)
+                + ", authority=" + shown(authority) + ", clientsNeedCertificate=" + clientsNeedCertificate + "]";
+    }
+
+    private static String shown(Path file) {
+        return SecretPaths.shown(file.toString());
     }
 }

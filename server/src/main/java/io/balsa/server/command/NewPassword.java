@@ -2,6 +2,7 @@ package io.balsa.server.command;
 
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
+import io.balsa.server.SecretPathConverter;
 import io.balsa.server.TextFiles;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -19,6 +20,7 @@ final class NewPassword {
 
     @Option(
             names = OPTION,
+            converter = SecretPathConverter.class,
             paramLabel = "FILE",
             description = "File that contains the new password. Default: prompt twice, or read standard input if it is "
                     + "not a terminal.")

@@ -1,11 +1,13 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
 import io.balsa.server.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,6 +30,10 @@ final class SecretFile {
         try (InputStream input = Files.newInputStream(file)) {
             content = input.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
+            boolean isInClosedDirectory = e instanceof AccessDeniedException && file.isAbsolute();
+            if (!isInClosedDirectory && SecretPaths.mayBePassword(file)) {
+                throw new CommandFailure(ExitCode.USAGE, SecretPaths.namesNoFile(option));
+            }
             throw failure(
                     option,
                     file,

@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -56,7 +57,7 @@ public final class TlsArguments {
                 throw new CommandFailure(
                         ExitCode.USAGE, "--cluster-key takes the place of the options --tls-*; give only one kind");
             }
-            return Optional.of(TlsOptions.clusterKey(path(clusterKey)));
+            return Optional.of(TlsOptions.clusterKey(path("--cluster-key", clusterKey)));
         }
         String authority = Objects.requireNonNullElse(
                 authorityOption,
@@ -67,7 +68,7 @@ public final class TlsArguments {
                         Objects.requireNonNullElse(keyOption, variable("BALSA_TLS_KEY")))
                 .or(() -> Optional.of(variable(SecurityConfig.KEY_VARIABLE))
                         .filter(file -> !file.isEmpty())
-                        .map(file -> TlsOptions.clusterKey(path(file))));
+                        .map(file -> TlsOptions.clusterKey(path(SecurityConfig.KEY_VARIABLE, file))));
     }
 
     private static Optional<TlsOptions> ofFiles(String authority, String certificate, String key) {
@@ -86,13 +87,24 @@ public final class TlsArguments {
             }
             return Optional.empty();
         }
+        Path authorityFile = path("--tls-authority (or BALSA_TLS_CA)", authority);
         return Optional.of(
                 certificate.isEmpty()
-                        ? TlsOptions.trusting(path(authority))
-                        : TlsOptions.of(path(certificate), path(key), path(authority)));
+                        ? TlsOptions.trusting(authorityFile)
+                        : TlsOptions.of(
+                                path("--tls-certificate (or BALSA_TLS_CERTIFICATE)", certificate),
+                                path("--tls-key (or BALSA_TLS_KEY)", key),
+                                authorityFile));
     }
 
-    private static Path path(String text) {
-        return CommandFailure.unlessWrong("", () -> UserPath.of(text));
+    private static Path path(String setting, String text) {
+        if (text.contains("-----BEGIN")) {
+            throw new CommandFailure(ExitCode.USAGE, setting + " has the content of a PEM file; set the file's path");
+        }
+        Path file = CommandFailure.unlessWrong(setting + ": ", () -> UserPath.ofSecret(text));
+        if (SecretPaths.mayBeKey(file.toString())) {
+            throw new CommandFailure(ExitCode.USAGE, SecretPaths.namesNoFile(setting));
+        }
+        return file;
     }
 }

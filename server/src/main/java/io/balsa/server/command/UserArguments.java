@@ -4,6 +4,7 @@ import io.balsa.raft.port.Credentials;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.EnvironmentVariables;
 import io.balsa.server.ExitCode;
+import io.balsa.server.SecretPathConverter;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -27,12 +28,14 @@ public final class UserArguments {
 
     @Option(
             names = "--password-file",
+            converter = SecretPathConverter.class,
             paramLabel = "FILE",
             description = "File that contains the user's password. Default: the password in $BALSA_PASSWORD.")
     private Path passwordFile;
 
     @Option(
             names = "--token-file",
+            converter = SecretPathConverter.class,
             paramLabel = "FILE",
             description = "File that contains an access token, instead of a user and password. Default: the token in "
                     + "$BALSA_TOKEN.")

@@ -3,6 +3,7 @@ package io.balsa.server.config;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Redacted;
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.TextFiles;
@@ -75,9 +76,12 @@ record ConfigValue(Path file, int line, String path, String written, String text
         try {
             secretFile = UserPath.of(text.substring(FILE_PREFIX.length()));
         } catch (InvalidPathException e) {
-            throw wrong("'" + name + "' is not a path: " + e.getReason());
+            throw wrong("'" + SecretPaths.shown(name) + "' is not a path: " + e.getReason());
         } catch (IllegalArgumentException e) {
             throw wrong("'" + name + "' is not a whole path; write it from its beginning at /");
+        }
+        if (written.equals(text) && SecretPaths.mayBeKey(secretFile.toString())) {
+            throw wrong(SecretPaths.namesNoFile("what follows '" + FILE_PREFIX + "'"));
         }
         try (InputStream content = Files.newInputStream(secretFile)) {
             byte[] read = content.readNBytes(MAX_SECRET_BYTES + 1);
@@ -122,7 +126,7 @@ record ConfigValue(Path file, int line, String path, String written, String text
                 return UserPath.of(text);
             }
         } catch (InvalidPathException e) {
-            throw wrong("'" + text + "' is not a path: " + e.getReason());
+            throw wrong("'" + SecretPaths.shown(text) + "' is not a path: " + e.getReason());
         } catch (IllegalArgumentException e) {
             throw wrong(e.getMessage());
         }
@@ -137,6 +141,11 @@ record ConfigValue(Path file, int line, String path, String written, String text
             throw wrong("'" + text + "' is not a host name or IP address");
         }
         return text;
+    }
+
+    /** A host, or a wildcard as certificates have it. */
+    String hostOrWildcard() {
+        return text.startsWith("*.") && HOST_NAME.matcher(text.substring(2)).matches() ? text : host();
     }
 
     HostAndPort listenAddress() {

@@ -45,7 +45,7 @@ public record SecurityConfig(
                 readTls(tree, variables),
                 readInsecure(tree, variables),
                 tree.list(ConfigKey.TLS_NODE_NAMES.path()).stream()
-                        .map(ConfigValue::host)
+                        .map(ConfigValue::hostOrWildcard)
                         .toList(),
                 otherKeys);
     }

@@ -45,6 +45,15 @@ class SecurityConfigTest {
     }
 
     @Test
+    void aNodeNameMayBeAWildcard() throws IOException {
+        assertThat(read(TLS.replace("[d]", "['*.corp.example']"), Map.of())
+                        .security()
+                        .nodeNames())
+                .containsExactly("*.corp.example");
+        assertThatThrownBy(() -> read(TLS.replace("[d]", "['*']"), Map.of())).hasMessageContaining("not a host name");
+    }
+
+    @Test
     void mistakesNameTheirSetting() {
         assertThatThrownBy(() -> read("insecure: false", VARIABLES)).hasMessageContaining("says the opposite");
         assertThatThrownBy(() -> read("cluster.key:" + " k\n" + TLS, Map.of()))

@@ -206,9 +206,13 @@ class ClosedNodesTest {
                 .users()
                 .add("alice", Optional.empty(), Set.of(Users.ADMIN), true);
         for (TlsOptions ofNode : List.of(
-                certificate("n1", "other.example"), certificate("x", "127.0.0.1"), certificate("x", "*.example"))) {
+                certificate("n1", "other.example"), certificate("x", "127.0.0.1"), certificate("x", "tool.example"))) {
             assertThat(client(node, ofNode).keyValues().get("a")).isEmpty();
         }
+        assertThatThrownBy(() -> client(node, certificate("web", "*.example"))
+                        .keyValues()
+                        .get("a"))
+                .isInstanceOf(AccessDeniedException.class);
         TlsOptions application = certificate("shop", "shop.example");
         assertThatThrownBy(() -> client(node, application).keyValues().get("a"))
                 .isInstanceOf(AccessDeniedException.class);

@@ -58,13 +58,8 @@ final class CapacityRules {
                         + " stops and keeps its data. Delete other files there, or enlarge the disk");
     }
 
-    static Reading issuer(NodeId node, String expiry) {
-        return Reading.warning(
-                Part.CERTIFICATE,
-                "",
-                node,
-                "node " + node + " depends on a CA that must be renewed: " + expiry
-                        + ". Replace it, and reissue the node's certificate if the CA's key changes; no restart is needed");
+    static Reading issuer(NodeId node, String problem) {
+        return Reading.warning(Part.CERTIFICATE, "", node, "node " + node + " " + problem);
     }
 
     static Reading certificate(NodeId node, CertificateLife life) {

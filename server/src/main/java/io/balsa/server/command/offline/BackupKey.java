@@ -1,10 +1,12 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import io.balsa.raft.storage.EncryptionKey;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
+import io.balsa.server.SecretPathConverter;
 import io.balsa.server.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +21,7 @@ final class BackupKey {
 
     @Option(
             names = "--key-file",
+            converter = SecretPathConverter.class,
             paramLabel = "KEY",
             description = "File that contains the backup's encryption key: 64 hexadecimal digits, as printed by "
                     + "`openssl rand -hex 32`.")
@@ -39,6 +42,9 @@ final class BackupKey {
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, "--key-file " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
+            if (SecretPaths.mayBeKey(file.toString())) {
+                throw new CommandFailure(ExitCode.USAGE, SecretPaths.namesNoFile("--key-file"));
+            }
             throw new CommandFailure(
                     ExitCode.USAGE, "--key-file " + file + " cannot be read: " + FileTrouble.reasonOf(e), e);
         }

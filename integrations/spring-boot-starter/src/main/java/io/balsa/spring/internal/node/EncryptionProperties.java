@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.node;
 
+import io.balsa.raft.internal.base.logging.SecretPaths;
 import io.balsa.raft.storage.EncryptionKey;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.spring.internal.startup.StartFailure;
@@ -46,7 +47,9 @@ final class EncryptionProperties {
         } catch (IOException | InvalidPathException e) {
             // It is not the cause, since it would quote a key that stands in the place of the path.
             throw new StartFailure(
-                    "The file " + file + " of " + property + " can't be read: " + e + ".",
+                    SecretPaths.mayBeKey(file)
+                            ? SecretPaths.namesNoFile(property) + "."
+                            : "The file " + file + " of " + property + " can't be read: " + e + ".",
                     "Correct the path, or let the application read the file.");
         }
     }

@@ -3,6 +3,7 @@ package io.balsa.spring.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.network.tls.ClusterKey;
@@ -12,8 +13,12 @@ import io.balsa.spring.internal.startup.StartFailure;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.testrules.TestTimeouts;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +85,22 @@ class PropertyCheckTest {
                 .isInstanceOf(StartFailure.class)
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BALSA_CLUSTER_KEY=%s",
+                "balsa.tls.authority=%1$s balsa.tls.certificate=%1$s balsa.tls.key=%1$s",
+                "balsa.encryption.key=file:%s"
+            })
+    void aKeyInThePlaceOfItsPathIsNotQuoted(String settings) {
+        String key = Base64.getEncoder().encodeToString(ClusterKey.create().getBytes(StandardCharsets.UTF_8));
+        Throwable failure = catchThrowable(
+                () -> start(settings.formatted(key).split(" ", -1)).close());
+        StringWriter trace = new StringWriter();
+        failure.printStackTrace(new PrintWriter(trace));
+        assertThat(trace.toString()).contains("names no file").doesNotContain(key.substring(0, 20));
     }
 
     @ParameterizedTest

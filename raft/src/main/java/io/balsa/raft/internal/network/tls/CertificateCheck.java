@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.network.tls;
 
+import io.balsa.raft.tls.TlsOptions;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
@@ -17,13 +17,18 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * Checks the certificate of the other side by the JDK's rules (PKIX). A failure names the certificate and the reason, which the messages of
  * the JDK do not.
+ *
+ * <p>A cluster key needs no synchronized clocks, so what it has issued is checked by its signature instead. The holder
+ * of a node's certificate has the key, and could issue one with any dates. Of a client's file, only the expiry counts.
  */
 final class CertificateCheck extends X509ExtendedTrustManager {
     /** The extended key usage of servers, and the one that allows all. */
     private static final List<String> OF_SERVERS = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
+    private static final List<String> ONLY_OF_CLIENTS = List.of("1.3.6.1.5.5.7.3.2");
+
     private final X509ExtendedTrustManager rules;
-    private final Path authorityFile;
+    private final TlsOptions options;
     private final Clients clients;
 
     /** What the certificate of a client must be valid for. */
@@ -37,9 +42,9 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     }
 
     /** @param rules knows the authorities */
-    CertificateCheck(X509ExtendedTrustManager rules, Path authorityFile, Clients clients) {
+    CertificateCheck(X509ExtendedTrustManager rules, TlsOptions options, Clients clients) {
         this.rules = rules;
-        this.authorityFile = authorityFile;
+        this.options = options;
         this.clients = clients;
     }
 
@@ -57,6 +62,9 @@ final class CertificateCheck extends X509ExtendedTrustManager {
      * Checks the certificate of a client after a handshake, which may have resumed an old session without any check.
      */
     void checkAgain(X509Certificate[] chain) throws CertificateException {
+        if (isOfKeyHolder(chain[0]) || isUnexpiredClientFile(chain[0])) {
+            return;
+        }
         checkDates(chain);
         try {
             rules.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
@@ -79,7 +87,9 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        if (clients == Clients.ALL) {
+        if (clients == Clients.ALL
+                || isOfKeyHolder(chain[0])
+                || (clients == Clients.TRUSTED && isUnexpiredClientFile(chain[0]))) {
             return;
         }
         checkDates(chain);
@@ -98,6 +108,10 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
+        // With a cluster key, the dialed name is always the one that this checks.
+        if (isOfKeyHolder(chain[0])) {
+            return;
+        }
         checkDates(chain);
         try {
             // Also compares the name of the host.
@@ -108,6 +122,24 @@ final class CertificateCheck extends X509ExtendedTrustManager {
                             name(chain[0]) + " is for " + hosts(chain[0]) + ", and not for " + engine.getPeerHost(), e)
                     : untrusted(chain, e);
         }
+    }
+
+    private boolean isOfKeyHolder(X509Certificate certificate) throws CertificateParsingException {
+        return options.isClusterKey()
+                && mayBeOfNode(certificate)
+                && CertificateHosts.of(certificate).contains(ClusterKey.NODE_NAME)
+                && isSignedByAuthority(certificate);
+    }
+
+    private boolean isUnexpiredClientFile(X509Certificate certificate) throws CertificateParsingException {
+        return options.isClusterKey()
+                && ONLY_OF_CLIENTS.equals(certificate.getExtendedKeyUsage())
+                && !CertificateDates.remaining(certificate).isNegative()
+                && isSignedByAuthority(certificate);
+    }
+
+    private boolean isSignedByAuthority(X509Certificate certificate) {
+        return Stream.of(rules.getAcceptedIssuers()).anyMatch(authority -> isSignedBy(certificate, authority));
     }
 
     private boolean isOnlyForOtherHosts(X509Certificate[] chain, String authType, CertificateException failure) {
@@ -121,7 +153,11 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     }
 
     /** The JDK does not check the dates of a certificate that is itself in the file of the authorities. */
-    private static void checkDates(X509Certificate[] chain) throws CertificateException {
+    private void checkDates(X509Certificate[] chain) throws CertificateException {
+        if (options.isClusterKey() && !isSignedByAuthority(chain[chain.length - 1])) {
+            // The cause is the other key, whatever the clocks say.
+            return;
+        }
         for (X509Certificate certificate : chain) {
             Optional<String> problem = CertificateDates.problem(certificate);
             if (problem.isPresent()) {
@@ -132,11 +168,10 @@ final class CertificateCheck extends X509ExtendedTrustManager {
 
     private CertificateException untrusted(X509Certificate[] chain, CertificateException cause) {
         X509Certificate last = chain[chain.length - 1];
-        boolean isSigned = Stream.of(rules.getAcceptedIssuers()).anyMatch(authority -> isSignedBy(last, authority));
-        String reason = isSigned
+        String reason = isSignedByAuthority(last)
                 ? " is not valid here: " + cause.getMessage()
                 : " is signed by '" + last.getIssuerX500Principal().getName() + "', which is no authority in "
-                        + authorityFile + " (it has "
+                        + options.authority() + " (it has "
                         + Stream.of(rules.getAcceptedIssuers())
                                 .map(authority -> "'"
                                         + authority.getSubjectX500Principal().getName() + "'")

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Compares the dates of certificates with the wall clock, as X.509 demands. */
@@ -37,7 +38,9 @@ final class CertificateDates {
             return Optional.of("expired on " + lastDay(certificate));
         } else if (now.isBefore(certificate.getNotBefore().toInstant())) {
             return Optional.of("is valid only from "
-                    + certificate.getNotBefore().toInstant() + " on; is the clock of this machine right?");
+                    + certificate.getNotBefore().toInstant() + " on, and this machine's clock says "
+                    + now.truncatedTo(ChronoUnit.SECONDS)
+                    + "; check it, and the clock of the machine that issued the certificate");
         }
         return Optional.empty();
     }

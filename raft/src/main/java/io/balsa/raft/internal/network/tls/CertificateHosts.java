@@ -3,8 +3,13 @@ package io.balsa.raft.internal.network.tls;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
@@ -16,7 +21,19 @@ public final class CertificateHosts {
     private static final Pattern IPV6 = Pattern.compile("[0-9a-f.]*:[0-9a-f:.]*");
     private static final Pattern NAME = Pattern.compile("(\\*\\.)?[a-z0-9._-]{1,253}");
 
+    /** The kinds of subject alternative names: dNSName and iPAddress. */
+    private static final Set<Integer> HOST_KINDS = Set.of(2, 7);
+
     private CertificateHosts() {}
+
+    /** The host names and IP addresses among the subject alternative names. */
+    static List<String> of(X509Certificate certificate) throws CertificateParsingException {
+        return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                .flatMap(Collection::stream)
+                .filter(name -> HOST_KINDS.contains((Integer) name.get(0)))
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
+    }
 
     /** Why a certificate for this host would never match it; empty if it would. */
     public static Optional<String> problem(String host) {

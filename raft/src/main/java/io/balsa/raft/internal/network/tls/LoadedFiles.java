@@ -30,7 +30,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *
  * @param own the certificate of this process; empty if it has none
  * @param isSelfIssued whether this process has issued that certificate from a cluster key, and renews it
- * @param chain the certificates that an operator renews: that one and its CAs, in the order of expiry
+ * @param chain that certificate and its CAs, in the order of expiry
  * @param general for connections that this process opens, and those of its clients
  * @param ofNodes for connections that only nodes may open
  * @param clients checks the certificates of clients
@@ -69,21 +69,25 @@ record LoadedFiles(
     private static LoadedFiles of(
             TlsOptions options, List<X509Certificate> authorities, Optional<OwnCertificate> own, boolean isSelfIssued) {
         Optional<List<X509Certificate>> chain = own.map(OwnCertificate::chain);
+        // A self-issued certificate never outlives its CA. If it was cut short for that, only the CA needs a remedy.
+        boolean endsWithIssuer = isSelfIssued
+                && CertificateDates.notAfter(chain.orElseThrow().get(0))
+                        .equals(CertificateDates.notAfter(authorities.get(0)));
         KeyManager[] keys = own.stream().toArray(KeyManager[]::new);
         try {
             X509ExtendedTrustManager rules = rules(authorities);
             CertificateCheck clients = new CertificateCheck(
                     rules,
-                    options.authority(),
+                    options,
                     options.clientsNeedCertificate() ? CertificateCheck.Clients.TRUSTED : CertificateCheck.Clients.ALL);
             return new LoadedFiles(
                     chain.map(certificates -> certificates.get(0)),
                     isSelfIssued,
                     chain.map(presented -> ChainInUse.of(
-                                    options, isSelfIssued ? authorities.subList(0, 1) : presented, authorities))
+                                    options, endsWithIssuer ? authorities.subList(0, 1) : presented, authorities))
                             .orElse(List.of()),
                     context(keys, clients),
-                    context(keys, new CertificateCheck(rules, options.authority(), CertificateCheck.Clients.NODES)),
+                    context(keys, new CertificateCheck(rules, options, CertificateCheck.Clients.NODES)),
                     clients);
         } catch (GeneralSecurityException e) {
             throw PemFiles.unusable(options.authority(), "can't be used: " + e, e);
@@ -98,6 +102,10 @@ record LoadedFiles(
         Instant begin = CertificateDates.notBefore(own.orElseThrow());
         Duration life = Duration.between(begin, CertificateDates.notAfter(own.orElseThrow()));
         return now.isBefore(begin) || now.isAfter(begin.plus(life.dividedBy(3)));
+    }
+
+    boolean isOwn(ChainInUse.Link link) {
+        return own.equals(Optional.of(link.certificate()));
     }
 
     /** The certificates of the chain that should be replaced now, the most urgent first. */

@@ -22,31 +22,33 @@ import javax.security.auth.x500.X500Principal;
  * @param isOfCluster whether the cluster key has signed it, or its subject is that of this node's own certificate, and
  *     not empty
  * @param names its common name, host names and IP addresses
+ * @param ownNames those of this node's own certificate
  */
 public record PeerCertificate(
-        Optional<String> commonName, boolean mayBeOfNode, boolean isOfCluster, Set<String> names) {
-    /** The kinds of subject alternative names: dNSName and iPAddress. */
-    private static final Set<Integer> HOST_KINDS = Set.of(2, 7);
-
-    public PeerCertificate {
-        names = names.stream().map(CertificateHosts::canonical).collect(Collectors.toUnmodifiableSet());
-    }
-
-    static PeerCertificate of(X509Certificate certificate, boolean isOfCluster) {
+        Optional<String> commonName,
+        boolean mayBeOfNode,
+        boolean isOfCluster,
+        Set<String> names,
+        Set<String> ownNames) {
+    static PeerCertificate of(X509Certificate certificate, boolean isOfCluster, Optional<X509Certificate> own) {
         try {
-            Optional<String> commonName = commonName(certificate.getSubjectX500Principal());
-            Stream<String> hosts = Stream.ofNullable(certificate.getSubjectAlternativeNames())
-                    .flatMap(Collection::stream)
-                    .filter(name -> HOST_KINDS.contains((Integer) name.get(0)))
-                    .map(name -> String.valueOf(name.get(1)));
             return new PeerCertificate(
-                    commonName,
+                    commonName(certificate.getSubjectX500Principal()),
                     CertificateCheck.mayBeOfNode(certificate),
                     isOfCluster,
-                    Stream.concat(commonName.stream(), hosts).collect(Collectors.toSet()));
+                    namesOf(certificate),
+                    own.isPresent() ? namesOf(own.get()) : Set.of());
         } catch (CertificateParsingException e) {
             throw new IllegalStateException("the certificate was checked before, and can't be read now", e);
         }
+    }
+
+    private static Set<String> namesOf(X509Certificate certificate) throws CertificateParsingException {
+        return Stream.concat(
+                        commonName(certificate.getSubjectX500Principal()).stream(),
+                        CertificateHosts.of(certificate).stream())
+                .map(CertificateHosts::canonical)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -58,11 +60,15 @@ public record PeerCertificate(
         return mayBeOfNode && (isOfCluster || nodeNames.stream().anyMatch(this::isFor));
     }
 
-    /** A wildcard stands for the first label of a host name, as it does when the holder is dialed. */
+    /**
+     * A wildcard stands for the first label of a host name only if this node's own certificate has it too, since a
+     * company's CA also issues wildcards to web servers. Otherwise it must be among the names itself.
+     */
     private boolean isFor(String nodeName) {
         String name = CertificateHosts.canonical(nodeName);
         int dot = name.indexOf('.');
-        return names.contains(name) || (dot > 0 && names.contains("*" + name.substring(dot)));
+        String wildcard = dot > 0 ? "*" + name.substring(dot) : name;
+        return names.contains(name) || (names.contains(wildcard) && ownNames.contains(wildcard));
     }
 
     /** A text with control characters could forge lines of a log, so it is no name. */

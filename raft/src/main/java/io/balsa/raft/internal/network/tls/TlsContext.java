@@ -3,16 +3,14 @@ package io.balsa.raft.internal.network.tls;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.raft.tls.TlsOptions;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -34,6 +32,7 @@ public final class TlsContext {
 
     private final TlsOptions options;
     private final Optional<LoadedFiles.Subject> node;
+    private final Supplier<Instant> wallTime;
     // Guarded by this.
     private List<String> versions;
     private LoadedFiles files;
@@ -41,11 +40,13 @@ public final class TlsContext {
     private long warnedNanos = lookedNanos;
     private volatile String lastFailure = "";
 
-    private TlsContext(TlsOptions options, Optional<LoadedFiles.Subject> node) {
+    /** @param wallTime dates the certificates that this process issues itself */
+    TlsContext(TlsOptions options, Optional<LoadedFiles.Subject> node, Supplier<Instant> wallTime) {
+        this.wallTime = wallTime;
         this.options = options;
         this.node = node;
         this.versions = versions();
-        this.files = LoadedFiles.read(options, node, CertificateDates.wallTime());
+        this.files = LoadedFiles.read(options, node, wallTime.get());
         warnBeforeTheEnd();
     }
 
@@ -55,7 +56,7 @@ public final class TlsContext {
      * @throws TlsFileException if one of them can't be used
      */
     public static TlsContext open(TlsOptions options) {
-        return new TlsContext(options, Optional.empty());
+        return new TlsContext(options, Optional.empty(), CertificateDates::wallTime);
     }
 
     /**
@@ -66,7 +67,8 @@ public final class TlsContext {
      * @throws TlsFileException if a file can't be used, or is only a part of a cluster key
      */
     public static TlsContext ofNode(TlsOptions options, String nodeId, List<String> hosts) {
-        return new TlsContext(options, Optional.of(new LoadedFiles.Subject(nodeId, List.copyOf(hosts))));
+        return new TlsContext(
+                options, Optional.of(new LoadedFiles.Subject(nodeId, List.copyOf(hosts))), CertificateDates::wallTime);
     }
 
     public TlsOptions options() {
@@ -115,7 +117,8 @@ public final class TlsContext {
         LoadedFiles loaded = current();
         return chainOf(client)
                 .filter(loaded.clients()::isTrusted)
-                .map(chain -> PeerCertificate.of(chain[0], options.isClusterKey() || hasOwnSubject(chain[0], loaded)));
+                .map(chain -> PeerCertificate.of(
+                        chain[0], options.isClusterKey() || hasOwnSubject(chain[0], loaded), loaded.own()));
     }
 
     /**
@@ -191,13 +194,30 @@ public final class TlsContext {
         return current().expiring().findAny().isPresent();
     }
 
-    /** Names the CA that should be replaced now, with its file and expiry; empty if there is none, or the own certificate is more urgent. */
+    /**
+     * For a node's warning, if the remedy for the most urgent expiry lies with the issuer: a CA expires, or the cluster
+     * key is not there to renew the node's certificate. Empty otherwise.
+     */
     public Optional<String> expiringIssuer() {
         LoadedFiles loaded = current();
-        return loaded.expiring()
-                .findFirst()
-                .filter(link -> !link.certificate().equals(loaded.own().orElseThrow()))
-                .map(ChainInUse.Link::expiry);
+        return loaded.expiring().findFirst().flatMap(link -> {
+            if (!loaded.isOwn(link)) {
+                return Optional.of("depends on a CA that must be renewed: " + link.expiry()
+                        + ". Replace it, and reissue the node's certificate if the CA's key changes;"
+                        + " no restart is needed");
+            }
+            return loaded.isSelfIssued() ? Optional.of(notRenewed(link)) : Optional.empty();
+        });
+    }
+
+    private static String notRenewed(ChainInUse.Link own) {
+        return "can't renew its certificate, which is valid until " + CertificateDates.lastDay(own.certificate())
+                + ": restore the cluster key in " + own.file() + " from another node; no restart is needed";
+    }
+
+    /** Loads changed files and renews the certificate if that is due, as a new connection would. */
+    public void refresh() {
+        LoadedFiles unused = current();
     }
 
     /** Why changed files can't be used, for a node's warning. Never blocks. */
@@ -224,12 +244,12 @@ public final class TlsContext {
         // Before the files are read, so that a change while they are read is seen next time.
         List<String> present = versions();
         boolean hasChanged = !present.equals(versions);
-        if (!hasChanged && !files.needsRenewal(CertificateDates.wallTime())) {
+        if (!hasChanged && !files.needsRenewal(wallTime.get())) {
             lastFailure = "";
             return;
         }
         try {
-            files = LoadedFiles.read(options, node, CertificateDates.wallTime());
+            files = LoadedFiles.read(options, node, wallTime.get());
             versions = present;
             lastFailure = "";
             if (hasChanged) {
@@ -252,23 +272,19 @@ public final class TlsContext {
     }
 
     private void warnBeforeTheEnd() {
-        files.expiring().forEach(link -> LOG.warn("{}: replace the file; no restart is needed", link.expiry()));
+        for (ChainInUse.Link link : files.expiring().toList()) {
+            if (files.isSelfIssued() && files.isOwn(link)) {
+                LOG.warn("this process {}", notRenewed(link));
+            } else {
+                LOG.warn("{}: replace the file; no restart is needed", link.expiry());
+            }
+        }
     }
 
-    /** Changes when a file is written or replaced, also through a symbolic link. */
     private List<String> versions() {
         return Stream.of(options.certificate(), options.key(), Optional.of(options.authority()))
                 .flatMap(Optional::stream)
-                .map(TlsContext::version)
+                .map(TlsFileContent::version)
                 .toList();
-    }
-
-    private static String version(Path file) {
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return attributes.lastModifiedTime() + " " + attributes.size() + " " + attributes.fileKey();
-        } catch (IOException e) {
-            return e.toString();
-        }
     }
 }

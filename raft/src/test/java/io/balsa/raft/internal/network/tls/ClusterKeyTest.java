@@ -4,6 +4,7 @@ import static io.balsa.raft.internal.network.tls.TestCertificates.NEXT_YEAR;
 import static io.balsa.raft.internal.network.tls.TestCertificates.YESTERDAY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.tls.PemFiles;
 import io.balsa.raft.tls.TlsFileException;
@@ -19,8 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,7 +100,27 @@ class ClusterKeyTest {
         assertThat(loaded.needsRenewal(now.plus(Duration.ofDays(100)))).isFalse();
         assertThat(loaded.needsRenewal(now.plus(Duration.ofDays(130)))).isTrue();
         assertThat(loaded.needsRenewal(now.minus(Duration.ofDays(2)))).isTrue();
-        assertThat(node(key).ownCertificateRemains().orElseThrow()).isGreaterThan(Duration.ofDays(30_000));
+        assertThat(node(key).ownCertificateRemains().map(Duration::toDays)).contains(364L);
+    }
+
+    @Test
+    @Tag("slow")
+    void theExpiryFollowsACertificateThatCannotBeRenewed() throws IOException {
+        Path file = file(key);
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now().minus(Duration.ofDays(350)));
+        TlsContext node = new TlsContext(TlsOptions.clusterKey(file), Optional.empty(), now::get);
+        Files.delete(file);
+        now.set(Instant.now());
+
+        await().until(() -> node.endsSoon() && node.failure().isPresent());
+        assertThat(node.ownCertificateRemains().map(Duration::toDays)).contains(14L);
+        assertThat(node.expiringIssuer().orElseThrow())
+                .contains("can't renew its certificate", "restore the cluster key in " + file);
+
+        Files.writeString(file, key);
+        await().until(() -> !node.endsSoon());
+        assertThat(node.ownCertificateRemains().map(Duration::toDays)).contains(364L);
+        assertThat(node.expiringIssuer()).isEmpty();
     }
 
     @Test

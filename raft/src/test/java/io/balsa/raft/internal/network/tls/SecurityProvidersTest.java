@@ -15,6 +15,7 @@ class SecurityProvidersTest {
         "io.balsa.raft.internal.network.tls.CertificateRulesTest",
         "io.balsa.raft.internal.network.tls.CertificateAuthorityTest",
         "io.balsa.raft.internal.network.tls.ChainExpiryTest",
+        "io.balsa.raft.internal.network.tls.ClusterKeyClocksTest",
         "io.balsa.raft.internal.network.tls.PemFilesTest",
         "io.balsa.raft.internal.network.tls.SavedPemFilesTest",
         "io.balsa.raft.internal.network.peer.TlsNodesTest",

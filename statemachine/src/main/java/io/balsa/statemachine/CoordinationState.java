@@ -49,7 +49,7 @@ final class CoordinationState {
         keyValues = new KeyValueStore(limits, clock, parkedReads);
         counters = new CounterTable(limits, clock, parkedReads);
         barriers = new BarrierTable(limits, clock, parkedReads);
-        access = new AccessTable(limits, clock, deadlines);
+        access = new AccessTable(limits, clock, deadlines, this::usedFormat);
         transactions = new TransactionExecutor(limits, clock, locks, keyValues, counters, services);
         groupTransactions = new PartExecutor(
                 limits,

@@ -58,6 +58,7 @@ final class StateRestorer {
             case BARRIER -> add(record.getBarrier());
             case ROLE -> state.access().restore(record.getRole());
             case USER -> state.access().restore(record.getUser());
+            case PREPARED_USER -> state.access().restorePrepared(record.getPreparedUser());
             case TOKEN -> state.access().restore(record.getToken());
             case GROUP -> state.groupTransactions().restoreGroup(record.getGroup());
             case PART -> add(record.getPart());

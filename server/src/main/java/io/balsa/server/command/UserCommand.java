@@ -27,11 +27,15 @@ import picocli.CommandLine.TypeConversionException;
         description = {
             "Manage users and access tokens for authentication.",
             "A cluster without users gives every client full access. The first user must have the admin "
-                    + "role: balsa user add NAME --role admin. Permissions come from roles; see `balsa role`."
+                    + "role: balsa user add NAME --role admin. Permissions come from roles; see `balsa role`.",
+            "If applications are running, first add their users with --prepare."
         },
         synopsisSubcommandLabel = "COMMAND")
 @Subcommands({"add", "passwd", "grant", "revoke", "list", "remove", "token", "tokens", "revoke-token"})
 public final class UserCommand {
+    private static final String STILL_OPEN = "authentication is off, so each client may still do everything; to turn"
+            + " it on for the prepared users, run: balsa user add NAME --role admin";
+
     private UserCommand() {}
 
     @Command(name = "add", aliases = "create", description = "Create a user, by default with a password.")
@@ -50,6 +54,12 @@ public final class UserCommand {
                     boolean byCertificate,
             @Option(names = "--no-password", description = "Authenticate only by token; see `user token`.")
                     boolean withoutPassword,
+            @Option(
+                            names = "--prepare",
+                            description =
+                                    "Leave authentication off. Nodes log the requests that they would deny, until the "
+                                            + "first user without this option turns it on.")
+                    boolean prepare,
             @Mixin NewPassword password,
             @Mixin Cluster cluster,
             @Mixin Output output) {
@@ -59,11 +69,26 @@ public final class UserCommand {
         boolean needsPassword = password.isInFile() || !(withoutPassword || byCertificate);
         Optional<String> read = needsPassword ? Optional.of(password.read(name)) : Optional.empty();
         cluster.send(client -> {
-            boolean isFirst = client.users().list().users().isEmpty();
-            client.users().add(name, read, roles == null ? Set.of() : roles, byCertificate);
+            Users users = client.users();
+            Set<String> assigned = roles == null ? Set.of() : roles;
+            boolean wasOpen = users.list().users().isEmpty();
+            if (prepare && wasOpen) {
+                users.prepare(name, read, assigned, byCertificate);
+                output.print(new JsonObject().with("user", name).with("prepared", true), "prepared " + name);
+                output.note(STILL_OPEN);
+                return;
+            }
+            // Once authentication is on, this client may no longer be allowed to ask.
+            List<Users.User> prepared = wasOpen ? users.listPrepared() : List.of();
+            users.add(name, read, assigned, byCertificate);
             output.print(Map.of("user", name), "added " + name);
-            if (isFirst) {
+            if (wasOpen) {
                 output.note("from now on, each client must log in as a user; docs/security.md says how");
+            }
+            if (!prepared.isEmpty()) {
+                output.note("the prepared users are active now: "
+                        + String.join(
+                                ", ", prepared.stream().map(Users.User::name).toList()));
             }
         });
     }
@@ -110,12 +135,28 @@ public final class UserCommand {
 
     @Command(name = "list", aliases = "ls", description = "List users and their roles.")
     static void list(@Mixin Cluster cluster, @Mixin Output output) {
-        List<Users.User> users = cluster.request(client -> client.users().list().users());
+        cluster.send(client -> {
+            List<Users.User> users = client.users().list().users();
+            print(users, users.isEmpty() ? client.users().listPrepared() : List.of(), output);
+        });
+    }
+
+    private static void print(List<Users.User> users, List<Users.User> prepared, Output output) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NAME", "ROLES", "LOGIN"));
         users.forEach(user -> rows.add(List.of(user.name(), String.join(", ", user.roles()), waysIn(user))));
-        output.print(Map.of("users", users.stream().map(UserCommand::json).toList()), Output.table(rows));
-        if (users.isEmpty()) {
+        prepared.forEach(
+                user -> rows.add(List.of(user.name(), String.join(", ", user.roles()), waysIn(user) + " (prepared)")));
+        output.print(
+                new JsonObject()
+                        .with("users", users.stream().map(UserCommand::json).toList())
+                        .with(
+                                "prepared",
+                                prepared.stream().map(UserCommand::json).toList()),
+                Output.table(rows));
+        if (!prepared.isEmpty()) {
+            output.note(STILL_OPEN);
+        } else if (users.isEmpty()) {
             output.note("there are no users, so each client may do everything");
         }
     }
@@ -183,9 +224,16 @@ public final class UserCommand {
                     Duration validity,
             @Mixin Cluster cluster,
             @Mixin Output output) {
-        Users.NewToken token = cluster.request(client -> client.users().addToken(name, Optional.ofNullable(validity)));
-        output.print(
-                new JsonObject().with("id", token.id()).with("user", name).with("token", token.text()), token.text());
+        cluster.send(client -> {
+            boolean isOpen = client.users().list().users().isEmpty();
+            Users.NewToken token = client.users().addToken(name, Optional.ofNullable(validity));
+            output.print(
+                    new JsonObject().with("id", token.id()).with("user", name).with("token", token.text()),
+                    token.text());
+            if (isOpen) {
+                output.note(STILL_OPEN);
+            }
+        });
     }
 
     /** Tokens may last longer than all other things that have a duration. */
@@ -207,8 +255,8 @@ public final class UserCommand {
 
     @Command(name = "tokens", description = "List the tokens of all users, without their secrets.")
     static void tokens(@Mixin Cluster cluster, @Mixin Output output) {
-        List<Users.Token> tokens =
-                cluster.request(client -> client.users().list().tokens());
+        Users.All all = cluster.request(client -> client.users().list());
+        List<Users.Token> tokens = all.tokens();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("ID", "USER", "EXPIRES"));
         tokens.forEach(token -> rows.add(List.of(
@@ -216,6 +264,9 @@ public final class UserCommand {
                 token.user(),
                 token.remaining().map(rest -> "in " + HealthText.round(rest)).orElse("never"))));
         output.print(Map.of("tokens", tokens.stream().map(UserCommand::json).toList()), Output.table(rows));
+        if (!tokens.isEmpty() && all.users().isEmpty()) {
+            output.note(STILL_OPEN);
+        }
     }
 
     private static Map<String, Object> json(Users.Token token) {

@@ -164,7 +164,8 @@ final class Users implements AutoCloseable {
         if (isNew) {
             check(client, key, entry);
         }
-        return entry.user;
+        // A cached client may have logged in before authentication was on.
+        return entry.user.thenCompose(user -> user.rights().refresh().thenApply(refreshed -> user));
     }
 
     private void requireRoom(Key key) {

@@ -19,6 +19,7 @@ class SecurityIT extends GuidedCluster {
         "security.md: Cluster key",
         "security.md: Connect clients",
         "security.md: TLS and mTLS",
+        "security.md: Prepare users for running applications",
         "security.md: Authentication and RBAC",
         "security.md: Rotate certificates",
         "security.md: Passwords, tokens and client certificates",
@@ -47,6 +48,10 @@ class SecurityIT extends GuidedCluster {
         operator.typeNext(machines);
         operator.typeNext(machines);
         operator.typeNext(first);
+
+        operator.typeNext(first);
+        operator.typeNext(first);
+        assertThat(operator.typeNext(first)).contains("certificate (prepared)", "token (prepared)");
 
         operator.typeNext(first, PASSWORD_OF_ALICE.repeat(2));
         assertThat(cluster.run("BALSA_USER= balsa kv get city").output()).contains("user");

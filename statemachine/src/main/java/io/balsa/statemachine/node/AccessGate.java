@@ -34,6 +34,7 @@ final class AccessGate implements RaftService {
     private final RaftService service;
     private final KnownRules rules;
     private final Logins logins;
+    private final AccessDryRun dryRun;
     private final AccessObserver observer;
     private final Optional<PartsService> parts;
 
@@ -50,6 +51,7 @@ final class AccessGate implements RaftService {
         this.service = service;
         this.rules = rules;
         this.logins = logins;
+        this.dryRun = new AccessDryRun(logins);
         this.observer = observer;
         this.parts = parts;
     }
@@ -118,6 +120,10 @@ final class AccessGate implements RaftService {
 
     KnownRules rules() {
         return rules;
+    }
+
+    AccessDryRun dryRun() {
+        return dryRun;
     }
 
     AccessObserver observer() {

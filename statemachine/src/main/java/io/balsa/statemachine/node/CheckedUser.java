@@ -7,6 +7,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** A user whose requests this node checks before it serves them or sends them to the leader. */
 record CheckedUser(UserService user, NodeSessions sessions) implements NodeUser {
@@ -18,6 +19,11 @@ record CheckedUser(UserService user, NodeSessions sessions) implements NodeUser 
     @Override
     public List<Grant> grants() {
         return user.grants();
+    }
+
+    @Override
+    public CompletableFuture<Void> refresh() {
+        return user.refresh();
     }
 
     @Override

@@ -47,6 +47,13 @@ final class Logins implements AutoCloseable {
             + " use one (balsa key client), or let a holder of the key or of a certificate create a user"
             + " (balsa user add)";
 
+    private static final String ONLY_PREPARED =
+            "the cluster's users are only prepared, so it admits only clients with a"
+                    + " certificate; use one (balsa key client) until authentication is on";
+
+    private static final UserRights NAMES_NO_USER =
+            UserRights.unproven("it sends no password, token or certificate of a user; give it one, and restart it");
+
     private static final PasswordHash OF_NO_USER = Secrets.hashOfNoPassword();
 
     private final BiPredicate<PasswordHash, String> slowCheck;
@@ -92,8 +99,8 @@ final class Logins implements AutoCloseable {
     /**
      * Finds the rights of a client.
      *
-     * @return those of {@link UserRights#NOTHING} if it names no user. Fails with {@link ClientRefusedException} if its credentials are
-     *     wrong, or can't be checked now
+     * @return rights that allow nothing if it names no user. Fails with {@link ClientRefusedException} if its
+     * credentials are     wrong, or can't be checked now
      */
     CompletableFuture<UserRights> rightsOf(ClientIdentity client, AccessRules rules) {
         if (client.isMember()) {
@@ -101,9 +108,18 @@ final class Logins implements AutoCloseable {
         }
         if (rules.isOpen()) {
             return client.needsUser()
-                    ? refused(NO_USERS, false)
+                    ? refused(rules.prepared().isPresent() ? ONLY_PREPARED : NO_USERS, false)
                     : CompletableFuture.completedFuture(UserRights.UNCHECKED);
         }
+        return prove(client, rules, false);
+    }
+
+    /** Like {@link #rightsOf}, for the time when the prepared users count. The client is no member. */
+    CompletableFuture<UserRights> preparedRightsOf(ClientIdentity client, AccessRules prepared) {
+        return prove(client, prepared, true);
+    }
+
+    private CompletableFuture<UserRights> prove(ClientIdentity client, AccessRules rules, boolean arePrepared) {
         if (client.credentials().isPresent()) {
             Credentials credentials = client.credentials().get();
             return credentials.user().isEmpty()
@@ -112,8 +128,20 @@ final class Logins implements AutoCloseable {
                             .orElseGet(() -> refused("the token is wrong, was removed, or has expired", false))
                     : byPassword(credentials, rules);
         }
-        return CompletableFuture.completedFuture(
-                client.certificateName().flatMap(rules::ofCertificate).orElse(UserRights.NOTHING));
+        return CompletableFuture.completedFuture(client.certificateName()
+                .map(name -> rules.ofCertificate(name).orElseGet(() -> withoutUser(name, rules, arePrepared)))
+                .orElse(arePrepared ? NAMES_NO_USER : UserRights.NOTHING));
+    }
+
+    /** The CA has signed the name, so its holder may learn whether there is such a user. */
+    private static UserRights withoutUser(String certificateName, AccessRules rules, boolean arePrepared) {
+        String cause = rules.ofUser(certificateName).isPresent()
+                ? "the user of that name was added without --certificate; send its password or a token, or let an"
+                        + " administrator remove the user and run: "
+                : "there is no user of that name; an administrator can run: ";
+        return UserRights.unproven("the client's certificate has the name '" + certificateName + "', but " + cause
+                + "balsa user add " + UserRights.inShell(certificateName) + " --certificate --role ROLE"
+                + (arePrepared ? " --prepare" : ""));
     }
 
     private CompletableFuture<UserRights> byPassword(Credentials credentials, AccessRules rules) {

@@ -6,6 +6,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A user who works through a port that this process has beside Balsa's own, such as an HTTP port. All requests of its clients are checked
@@ -18,6 +19,16 @@ public interface NodeUser {
     /** The user's permissions as of the last check, sorted. For display: only {@link #require} decides. */
     default List<Grant> grants() {
         return List.of();
+    }
+
+    /**
+     * Logs in again if the cluster's users have changed, so that {@link #require} does not reject a password that is
+     * still being verified.
+     *
+     * @return fails like {@link CoordinationNode#user}
+     */
+    default CompletableFuture<Void> refresh() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /**

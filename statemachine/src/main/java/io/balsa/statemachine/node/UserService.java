@@ -30,7 +30,7 @@ import java.util.function.IntConsumer;
  * next request. Thread-safe.
  *
  * <p>Without users, it only marks each command as unchecked. With users, it reads the operation and the name of a request, and compares the
- * name with the rights.
+ * name with the rights. While users are only prepared, that comparison is a {@linkplain AccessDryRun dry run}.
  */
 // Each future that is returned completes with the last of its stages. A connection is closed without waiting.
 @SuppressWarnings({"FutureReturnValueIgnored", "try"})
@@ -48,6 +48,7 @@ final class UserService implements RaftService, AutoCloseable {
     private final AccessGate gate;
     private final RaftService service;
     private final ClientIdentity client;
+    private final AccessDryRun.Client dryRun;
     /** Another node answers without a check, as this node has made it. */
     private final boolean isOtherNode;
 
@@ -62,6 +63,16 @@ final class UserService implements RaftService, AutoCloseable {
 
     /** @param service the rest of the node, or a connection to another one */
     UserService(AccessGate gate, RaftService service, ClientIdentity client, AccessGate.Login login) {
+        this(gate, service, client, login, gate.dryRun().of(client));
+    }
+
+    private UserService(
+            AccessGate gate,
+            RaftService service,
+            ClientIdentity client,
+            AccessGate.Login login,
+            AccessDryRun.Client dryRun) {
+        this.dryRun = dryRun;
         this.gate = gate;
         this.service = service;
         this.client = client;
@@ -72,7 +83,7 @@ final class UserService implements RaftService, AutoCloseable {
 
     /** The same client at another service, such as another node. */
     UserService at(RaftService other) {
-        return new UserService(gate, other, client, login);
+        return new UserService(gate, other, client, login, dryRun);
     }
 
     /** The present user; empty while the cluster has no users. */
@@ -124,7 +135,7 @@ final class UserService implements RaftService, AutoCloseable {
                     && (known.rules() != present || !known.rights().allow(gate.demandOf(command)))) {
                 return RaftService.super.submitAll(commands, responses);
             }
-            marked.add(marked(command, known.rights()));
+            marked.add(marked(command, senderOf(command, present, known.rights())));
         }
         return service.submitAll(marked, present.isOpen() ? stillAllowed(commands, present, responses) : responses);
     }
@@ -188,6 +199,13 @@ final class UserService implements RaftService, AutoCloseable {
         return loggingIn;
     }
 
+    /** See {@link NodeUser#refresh}. */
+    CompletableFuture<Void> refresh() {
+        return login.rules() == gate.rules().present()
+                ? CompletableFuture.completedFuture(null)
+                : logIn().thenAccept(newLogin -> login = newLogin);
+    }
+
     /** Why the user may not do this; empty if it may. Tells the observer of a missing right. Does not wait. */
     Optional<String> refusalOf(Demand demand) {
         AccessRules present = gate.rules().present();
@@ -206,6 +224,7 @@ final class UserService implements RaftService, AutoCloseable {
             login = known;
         }
         if (known.rights().allow(demand)) {
+            present.prepared().ifPresent(prepared -> dryRun.check(demand, prepared));
             return Optional.empty();
         }
         tellOfRefusal(known.rights().deniedIn(demand), known.rights().user());
@@ -308,10 +327,21 @@ final class UserService implements RaftService, AutoCloseable {
 
     /** The form in which an allowed request is passed on. A watch gets answers only while the rules are those by which it was allowed. */
     private ClientRequest checked(ClientRequest request, AccessRules rules, UserRights rights) {
+        UserRights sender = senderOf(request, rules, rights);
         if (request instanceof ClientRequest.Read read && read.isWatched()) {
             return read.watchedBy(read.watcher().whilst(() -> gate.rules().present() == rules));
         }
-        return request instanceof ClientRequest.Propose propose ? marked(propose, rights) : request;
+        return request instanceof ClientRequest.Propose propose ? marked(propose, sender) : request;
+    }
+
+    /**
+     * The user that a command carries. A prepared user's command carries its name already, so it is not denied if
+     * authentication is turned on before it is applied, or before this node has heard of that.
+     */
+    private UserRights senderOf(ClientRequest request, AccessRules rules, UserRights rights) {
+        return rules.prepared().isEmpty()
+                ? rights
+                : dryRun.check(gate.demandOf(request), rules.prepared().get());
     }
 
     private static ClientRequest.Propose marked(ClientRequest.Propose propose, UserRights rights) {

@@ -10,6 +10,9 @@ import java.util.Set;
  * The users of a cluster with their roles and tokens. A cluster without users lets each client do everything. All methods need the right to
  * administer. The cluster refuses a change after which there are users, but none that could administer.
  *
+ * <p>The first {@link #add} turns authentication on at once. If applications are running, {@link #prepare} their users
+ * before.
+ *
  * <p>Each method waits for the cluster. It throws an {@link InvalidRequestException} if the cluster refuses the change, and the other
  * exceptions of {@link Session}. Thread-safe.
  */
@@ -49,17 +52,34 @@ public interface Users {
     /** Everything that a cluster knows of its users, each sorted by name or id. */
     record All(List<User> users, List<Role> roles, List<Token> tokens) {}
 
-    /** Lists users, roles and tokens. */
+    /** Lists users, roles and tokens. It has no users while authentication is off; see {@link #listPrepared}. */
     All list();
 
+    /** Lists the {@linkplain #prepare prepared} users by name. There are none once authentication is on. */
+    default List<User> listPrepared() {
+        return List.of();
+    }
+
     /**
-     * Adds a user. The password is hashed here, so the cluster never sees it.
+     * Adds a user. The password is hashed here, so the cluster never sees it. The first user must administer. It turns
+     * authentication on, also for the {@linkplain #prepare prepared} users.
      *
      * @param password empty for a user who logs in only by certificate or token
      * @param roles which exist
      * @param byCertificate whether a client with a certificate of this common name is the user
      */
     void add(String name, Optional<String> password, Set<String> roles, boolean byCertificate);
+
+    /**
+     * Like {@link #add}, but does not turn authentication on. <b>The cluster stays open to each client that it
+     * admits.</b> The other methods change a prepared user like any other, and nodes log the requests that they would
+     * deny. Once authentication is on, this is the same as {@code add}.
+     *
+     * @throws InvalidRequestException also while a member of the cluster has a version that can't prepare users
+     */
+    default void prepare(String name, Optional<String> password, Set<String> roles, boolean byCertificate) {
+        throw new UnsupportedOperationException("this client can't prepare users");
+    }
 
     /** Gives a user another password. Clients that have logged in with the former one must log in again. */
     void setPassword(String name, String password);

@@ -577,6 +577,52 @@ class AccessGateTest {
         assertThat(node.served).hasSize(3);
     }
 
+    /** A follower may hear of the first user only after the leader has applied its next command. */
+    @Test
+    void aCommandCarriesItsPreparedUserAndIsNeverDenied() throws InvalidProtocolBufferException {
+        for (AccessObserver each : List.of(AccessObserver.NONE, observer)) {
+            start(each);
+            node.served.clear();
+            rules.changed(AccessRules.preparing(users("other/", SHOP)));
+            for (ClientIdentity identity : List.of(
+                    certified("shop"),
+                    client(Credentials.token("token")),
+                    client(Credentials.token("wrong")),
+                    certified("stranger"))) {
+                RaftService client = gate.forClient(identity).join();
+                assertThat(client.submit(PUT).join()).isInstanceOf(ClientResponse.Applied.class);
+                assertThat(run(client, "shop/a")).hasExactlyElementsOfTypes(ClientResponse.Applied.class);
+            }
+            assertThat(node.served).hasSize(8);
+            for (int i = 0; i < 8; i++) {
+                assertThat(userOf(node.served.get(i))).isEqualTo(i < 4 ? "shop" : UserRights.NO_USER);
+            }
+            assertThat(rules.hasUsers()).isFalse();
+            assertThat(directory.resolve("has-users")).doesNotExist();
+        }
+    }
+
+    @Test
+    void aPreparedUserAdmitsNoClientWithoutACertificate() {
+        rules.changed(AccessRules.preparing(users("shop/", SHOP)));
+        assertThat(refusal(gate.forClient(client(Credentials.token("token")).onlyAsUser())))
+                .hasMessageContaining("only prepared");
+    }
+
+    @Test
+    void aCertificateWithoutAUserIsToldSoWithItsName() {
+        rules.changed(users("shop/", ROOT, SHOP));
+        assertThat(gate.forClient(certified("my orders")).join().submit(PUT).join())
+                .isEqualTo(new ClientResponse.Denied("the client's certificate has the name 'my orders', but"
+                        + " there is no"
+                        + " user of that name; an administrator can run: balsa user add 'my orders' --certificate"
+                        + " --role ROLE"));
+        assertThat(gate.forClient(certified("root")).join().submit(GET).join())
+                .isInstanceOfSatisfying(ClientResponse.Denied.class, denied -> assertThat(denied.reason())
+                        .contains("the name 'root'", "was added without --certificate"));
+        assertThat(node.served).isEmpty();
+    }
+
     /** The responses that a run of puts has got so far, in the order of the puts. */
     private static Collection<ClientResponse> run(RaftService client, String... keys) {
         Map<Integer, ClientResponse> responses = new TreeMap<>();

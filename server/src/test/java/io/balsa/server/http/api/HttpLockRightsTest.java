@@ -50,8 +50,13 @@ class HttpLockRightsTest {
     }
 
     private static HttpApiClient as(String user) {
+        return as(user, node);
+    }
+
+    private static HttpApiClient as(String user, ServedNode served) {
         String pair = Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
-        return new HttpApiClient(HttpClient.newHttpClient(), "http://" + node.http(), "Authorization", "Basic " + pair);
+        return new HttpApiClient(
+                HttpClient.newHttpClient(), "http://" + served.http(), "Authorization", "Basic " + pair);
     }
 
     private static Answer release(String user, Object lease) {
@@ -68,6 +73,30 @@ class HttpLockRightsTest {
             assertThat(refused.get("error").toString()).contains("user carol may not");
             assertThat(release(user, held.get("lease")).json()).containsEntry("released", true);
             assertThat(release(user, held.get("lease")).json()).containsEntry("released", false);
+        }
+    }
+
+    @Test
+    void aPreparedUserKeepsItsLockWhenAuthenticationIsTurnedOn(@TempDir Path directory) {
+        try (ServedNode open = ServedNode.alone(directory);
+                StateClient application = open.node().withoutSession(SessionOptions.defaults())) {
+            HttpApiClient alice = as("alice", open);
+            Answer held = alice.send("POST", "/v1/lock?name=jobs/1", "{\"ttl\":\"5m\"}");
+            String lease = "/v1/lock?lease=" + encoded(held.get("lease"));
+
+            Users users = application.users();
+            users.addRole("worker", List.of(new Grant(Right.LOCK, "jobs/")));
+            users.prepare("alice", Optional.of("secret"), Set.of("worker"), false);
+            assertThat(users.listPrepared()).containsExactly(new Users.User("alice", List.of("worker"), true, false));
+            assertThat(users.list().users()).isEmpty();
+            assertThat(alice.send("PUT", lease, "").status()).isEqualTo(200);
+            assertThat(as("nobody", open).send("GET", "/v1/locks", "").status()).isEqualTo(200);
+
+            users.add("root", Optional.of("secret"), Set.of(Users.ADMIN), false);
+            Answer renewed = alice.send("PUT", lease, "");
+            assertThat(renewed.status()).as(renewed.toString()).isEqualTo(200);
+            assertThat(as("nobody", open).send("GET", "/v1/locks", "").status()).isEqualTo(401);
+            assertThat(alice.send("DELETE", lease, "").json()).containsEntry("released", true);
         }
     }
 

@@ -20,19 +20,21 @@ import java.util.Optional;
  */
 public final class AccessRules {
     /** The rules of a cluster without users: each client may do everything. */
-    public static final AccessRules OPEN = new AccessRules(Map.of(), Map.of());
+    public static final AccessRules OPEN = new AccessRules(Map.of(), Map.of(), Optional.empty());
 
     /** The role that each cluster has. It allows everything, and can't be changed. */
     public static final String ADMIN = "admin";
 
     private final Map<String, Known> users;
     private final Map<ByteString, UserRights> tokens;
+    private final Optional<AccessRules> prepared;
 
     private record Known(User record, UserRights rights) {}
 
-    private AccessRules(Map<String, Known> users, Map<ByteString, UserRights> tokens) {
+    private AccessRules(Map<String, Known> users, Map<ByteString, UserRights> tokens, Optional<AccessRules> prepared) {
         this.users = users;
         this.tokens = tokens;
+        this.prepared = prepared;
     }
 
     /** Compiles the rights of all users. */
@@ -55,7 +57,17 @@ public final class AccessRules {
         for (Token token : tokens) {
             byHash.put(token.getHash(), known.get(token.getUser()).rights);
         }
-        return new AccessRules(known, byHash);
+        return new AccessRules(known, byHash, Optional.empty());
+    }
+
+    /** The rules of a cluster that is open, and has prepared these for the time when authentication is on. */
+    public static AccessRules preparing(AccessRules prepared) {
+        return new AccessRules(Map.of(), Map.of(), Optional.of(prepared));
+    }
+
+    /** The rules of the prepared users, which permit and deny nothing yet; empty if there are none. */
+    public Optional<AccessRules> prepared() {
+        return prepared;
     }
 
     /** The rights that a role gives. A role that does not exist gives none. */
@@ -86,7 +98,7 @@ public final class AccessRules {
         };
     }
 
-    /** Whether the cluster has no users, so that each client may do everything. */
+    /** Whether the cluster has no users, or only prepared ones, so that each client may do everything. */
     public boolean isOpen() {
         return users.isEmpty();
     }

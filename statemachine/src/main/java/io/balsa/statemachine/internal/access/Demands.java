@@ -255,6 +255,8 @@ public final class Demands {
         }
         return switch (change.getChangeCase()) {
             case ADD_USER -> administer("user add", change.getAddUser().getName());
+            case PREPARE_USER ->
+                administer("user add --prepare", change.getPrepareUser().getName());
             case SET_PASSWORD ->
                 administer("user passwd", change.getSetPassword().getName());
             case REMOVE_USER -> administer("user remove", change.getRemoveUser());

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,35 +20,38 @@ public final class UserRights {
 
     /** The right to everything, of servers. */
     public static final UserRights EVERYTHING =
-            new UserRights("", List.of(), List.of(Grant.administer()), true, mark(""));
+            new UserRights("", List.of(), List.of(Grant.administer()), Optional.empty(), mark(""));
 
     /**
      * The right to everything, of each client while the cluster has no users. Its commands carry {@link #NO_USER}: if the cluster has users that
      * the server does not know yet, the state machine refuses them.
      */
     public static final UserRights UNCHECKED =
-            new UserRights("", List.of(), List.of(Grant.administer()), true, mark(NO_USER));
+            new UserRights("", List.of(), List.of(Grant.administer()), Optional.empty(), mark(NO_USER));
 
     /** The rights of a client that has proved no user. */
-    public static final UserRights NOTHING = new UserRights("", List.of(), List.of(), false, mark(NO_USER));
+    public static final UserRights NOTHING =
+            unproven("this cluster has users, and this client has not said which one it"
+                    + " is; log in as a user who may: with a name and password, a token, or a certificate");
 
     private static final Pattern PLAIN_IN_A_SHELL = Pattern.compile("[\\w./:@%+=,-]+");
-    private static final String LOG_IN =
-            "log in as a user who may: with a name and password, a token, or a certificate";
 
     private final String user;
     private final List<String> roles;
     private final Grant[] grants;
-    private final boolean isProven;
+
+    /** Why the client is no user, and the way out; empty if it is one. */
+    private final Optional<String> whyUnproven;
 
     /** The field of a command that names the user; empty for servers. */
     private final byte[] mark;
 
-    private UserRights(String user, List<String> roles, Collection<Grant> grants, boolean isProven, byte[] mark) {
+    private UserRights(
+            String user, List<String> roles, Collection<Grant> grants, Optional<String> whyUnproven, byte[] mark) {
         this.user = user;
         this.roles = roles;
         this.grants = new TreeSet<>(grants).toArray(new Grant[0]);
-        this.isProven = isProven;
+        this.whyUnproven = whyUnproven;
         this.mark = mark;
     }
 
@@ -57,7 +61,12 @@ public final class UserRights {
 
     /** The rights of a user with these roles. */
     static UserRights of(String user, List<String> roles, Collection<Grant> grants) {
-        return new UserRights(user, roles, grants, true, mark(user));
+        return new UserRights(user, roles, grants, Optional.empty(), mark(user));
+    }
+
+    /** The rights of a client that has proved no user. Each of its requests is denied with this reason. */
+    public static UserRights unproven(String reason) {
+        return new UserRights("", List.of(), List.of(), Optional.of(reason), mark(NO_USER));
     }
 
     /** The name of the user; empty for servers and unknown clients. */
@@ -76,7 +85,7 @@ public final class UserRights {
             return demand.parts().stream().allMatch(this::allow);
         }
         if (demand.rights().isEmpty()) {
-            return isProven;
+            return whyUnproven.isEmpty();
         }
         for (Grant grant : grants) {
             if (covers(grant, demand)) {
@@ -117,8 +126,8 @@ public final class UserRights {
     /** Why the user may not do this, and the way out. For its client. */
     public String refusalOf(Demand request) {
         Demand demand = deniedIn(request);
-        if (!isProven) {
-            return "this cluster has users, and this client has not said which one it is; " + LOG_IN;
+        if (whyUnproven.isPresent()) {
+            return whyUnproven.get();
         }
         if (demand.rights().isEmpty() || demand.rights().contains(Right.ADMINISTER)) {
             return "user " + user + " may not administer the cluster, which '" + demand.operation() + "' needs: "
@@ -153,7 +162,7 @@ public final class UserRights {
     }
 
     /** Names may have any characters, and users copy these commands. */
-    private static String inShell(String text) {
+    public static String inShell(String text) {
         return PLAIN_IN_A_SHELL.matcher(text).matches() && !text.startsWith("-")
                 ? text
                 : "'" + text.replace("'", "'\\''") + "'";

@@ -14,13 +14,13 @@ import java.util.Optional;
 /** The formats of commands, queries and snapshots that this version of Balsa knows. */
 public final class FormatVersions {
     /** The newest format of commands, the highest value of {@code Command.version}. */
-    public static final int COMMAND = 10;
+    public static final int COMMAND = 11;
 
     /** The format of queries, the value of {@code Query.version}. */
     public static final int QUERY = 1;
 
     /** The newest format of snapshots. */
-    public static final int SNAPSHOT = 8;
+    public static final int SNAPSHOT = 9;
 
     /** The first format of commands and snapshots. Its only locks are exclusive ones; it has no counters and no barriers. */
     public static final int FIRST = 1;
@@ -54,6 +54,12 @@ public final class FormatVersions {
 
     /** Once the cluster has used it, a lock skips the waiters of a client that has fallen silent. */
     public static final int WITH_SILENT_WAITERS = 10;
+
+    /** The format of commands that prepare a user, which leaves authentication off. */
+    public static final int WITH_PREPARED_USERS = 11;
+
+    /** The format of snapshots of a cluster that has used {@link #WITH_PREPARED_USERS}. */
+    public static final int SNAPSHOT_WITH_PREPARED_USERS = 9;
 
     /** The format of snapshots of a cluster that has used {@link #WITH_SILENT_WAITERS}. */
     public static final int SNAPSHOT_WITH_SILENT_WAITERS = 8;
@@ -121,6 +127,9 @@ public final class FormatVersions {
      * older versions accept all commands that they understand.
      */
     public static int neededBy(CommandOrBuilder command) {
+        if (command.hasChangeAccess() && command.getChangeAccess().hasPrepareUser()) {
+            return WITH_PREPARED_USERS;
+        }
         if (command.hasInNewSession() || command.getReleaseLock().getEndsSession()) {
             return WITH_LEASES;
         }
@@ -155,6 +164,11 @@ public final class FormatVersions {
     public static Command asOfItsFormat(Command command) {
         if (command.getVersion() >= neededBy(command)) {
             return command;
+        }
+        if (command.getChangeAccess().hasPrepareUser()) {
+            return asOfItsFormat(command.toBuilder()
+                    .setChangeAccess(command.getChangeAccess().toBuilder().clearPrepareUser())
+                    .build());
         }
         if (command.hasInNewSession()) {
             return asOfItsFormat(command.toBuilder().clearInNewSession().build());

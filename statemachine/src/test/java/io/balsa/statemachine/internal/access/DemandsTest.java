@@ -85,6 +85,7 @@ class DemandsTest {
 
     private static final Map<String, String> CHANGES = Map.ofEntries(
             Map.entry("add_user", "user add some/name: ADMINISTER"),
+            Map.entry("prepare_user", "user add --prepare some/name: ADMINISTER"),
             Map.entry("set_password", "user passwd some/name: ADMINISTER"),
             Map.entry("remove_user", "user remove some/name: ADMINISTER"),
             Map.entry("grant_roles", "user grant some/name: ADMINISTER"),

@@ -35,6 +35,15 @@ public final class ClusterUsers implements Users {
 
     @Override
     public All list() {
+        return all(read());
+    }
+
+    @Override
+    public List<User> listPrepared() {
+        return users(read().getPreparedUsersList());
+    }
+
+    private AccessList read() {
         String what = "list users";
         return engine.commands()
                 .await(
@@ -46,7 +55,7 @@ public final class ClusterUsers implements Users {
                                     if (!answer.hasAccessList()) {
                                         throw Wire.unexpected(what, answer.getAnswerCase());
                                     }
-                                    return all(answer.getAccessList());
+                                    return answer.getAccessList();
                                 }),
                         what);
     }
@@ -55,19 +64,20 @@ public final class ClusterUsers implements Users {
         Map<String, io.balsa.statemachine.internal.proto.Role> roles = new HashMap<>();
         list.getRolesList().forEach(role -> roles.put(role.getName(), role));
         return new All(
-                list.getUsersList().stream()
-                        .map(user -> new User(
-                                user.getName(),
-                                List.copyOf(user.getRolesList()),
-                                user.hasPassword(),
-                                user.getByCertificate()))
-                        .toList(),
+                users(list.getUsersList()),
                 list.getRolesList().stream()
                         .map(role -> new Role(role.getName(), AccessRules.grantsOf(role.getName(), roles)))
                         .toList(),
                 list.getTokensList().stream()
                         .map(token -> new Token(token.getId(), token.getUser(), remaining(token, list.getNowMillis())))
                         .toList());
+    }
+
+    private static List<User> users(List<io.balsa.statemachine.internal.proto.User> records) {
+        return records.stream()
+                .map(user -> new User(
+                        user.getName(), List.copyOf(user.getRolesList()), user.hasPassword(), user.getByCertificate()))
+                .toList();
     }
 
     private static Optional<Duration> remaining(io.balsa.statemachine.internal.proto.Token token, long nowMillis) {
@@ -78,12 +88,26 @@ public final class ClusterUsers implements Users {
 
     @Override
     public void add(String name, Optional<String> password, Set<String> roles, boolean byCertificate) {
+        change(
+                "add user '" + name + "'",
+                ChangeAccess.newBuilder().setAddUser(user(name, password, roles, byCertificate)));
+    }
+
+    @Override
+    public void prepare(String name, Optional<String> password, Set<String> roles, boolean byCertificate) {
+        change(
+                "prepare user '" + name + "'",
+                ChangeAccess.newBuilder().setPrepareUser(user(name, password, roles, byCertificate)));
+    }
+
+    private static io.balsa.statemachine.internal.proto.User.Builder user(
+            String name, Optional<String> password, Set<String> roles, boolean byCertificate) {
         io.balsa.statemachine.internal.proto.User.Builder user = io.balsa.statemachine.internal.proto.User.newBuilder()
                 .setName(name)
                 .addAllRoles(roles)
                 .setByCertificate(byCertificate);
         password.ifPresent(secret -> user.setPassword(hashOf(secret)));
-        change("add user '" + name + "'", ChangeAccess.newBuilder().setAddUser(user));
+        return user;
     }
 
     @Override

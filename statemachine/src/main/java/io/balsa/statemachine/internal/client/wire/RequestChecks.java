@@ -235,7 +235,11 @@ public final class RequestChecks {
 
     private static void access(ChangeAccess change) throws InvalidException {
         for (User user : List.of(
-                change.getAddUser(), change.getSetPassword(), change.getGrantRoles(), change.getRevokeRoles())) {
+                change.getAddUser(),
+                change.getPrepareUser(),
+                change.getSetPassword(),
+                change.getGrantRoles(),
+                change.getRevokeRoles())) {
             name("the user's name", user.getName());
             for (String role : user.getRolesList()) {
                 name("the role's name", role);

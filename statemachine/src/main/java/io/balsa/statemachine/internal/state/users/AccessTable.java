@@ -16,6 +16,7 @@ import io.balsa.statemachine.internal.proto.Role;
 import io.balsa.statemachine.internal.proto.SnapshotRecord;
 import io.balsa.statemachine.internal.proto.Token;
 import io.balsa.statemachine.internal.proto.User;
+import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.sessions.LiveSession;
 import io.balsa.statemachine.internal.state.sessions.Results;
@@ -34,12 +35,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 
 /**
  * Stores users, roles and tokens, and checks the commands of users.
  *
  * <p>A server checks each command before it is in the log. This class checks it again, because that server may not have applied the newest
  * change of rights, for example right after it became leader.
+ *
+ * <p>A cluster without users can <em>prepare</em> some. They are stored and changed like any user, but authentication
+ * stays off until a user is added. From that entry on, all of them count.
  */
 public final class AccessTable {
     /** The owner of sessions that servers and their applications have opened. No user has this name. */
@@ -67,19 +72,25 @@ public final class AccessTable {
     private final Checks checks;
     private final ReplicatedClock clock;
     private final Deadlines deadlines;
+    private final IntSupplier usedFormat;
     private final StateTable<Long, LiveToken> tokens = StateTable.sorted();
 
     // A change replaces these two maps, so a snapshot can keep them.
     private NavigableMap<String, User> users = new TreeMap<>();
     private NavigableMap<String, Role> roles = new TreeMap<>();
+
+    /** Whether all users are only prepared. False if there are none. */
+    private boolean arePrepared;
+
     private AccessRules rules = AccessRules.OPEN;
     private long bytes;
 
-    public AccessTable(StateMachineLimits limits, ReplicatedClock clock, Deadlines deadlines) {
+    public AccessTable(StateMachineLimits limits, ReplicatedClock clock, Deadlines deadlines, IntSupplier usedFormat) {
         this.limits = limits;
         this.checks = new Checks(limits);
         this.clock = clock;
         this.deadlines = deadlines;
+        this.usedFormat = usedFormat;
     }
 
     /** The present rights of all users. */
@@ -153,7 +164,14 @@ public final class AccessTable {
         NavigableMap<String, Role> newRoles = new TreeMap<>(roles);
         boolean existed = true;
         switch (change.getChangeCase()) {
-            case ADD_USER -> add(change.getAddUser(), newUsers);
+            case ADD_USER -> {
+                if (rules.isOpen()) {
+                    addFirst(change.getAddUser(), newUsers);
+                } else {
+                    add(change.getAddUser(), newUsers);
+                }
+            }
+            case PREPARE_USER -> add(change.getPrepareUser(), newUsers);
             case SET_PASSWORD -> setPassword(change.getSetPassword(), newUsers);
             case REMOVE_USER -> existed = newUsers.remove(change.getRemoveUser()) != null;
             case GRANT_ROLES -> grant(change.getGrantRoles(), newUsers);
@@ -170,10 +188,14 @@ public final class AccessTable {
             case REVOKE_RIGHTS -> revoke(change.getRevokeRights(), newRoles);
             case CHANGE_NOT_SET -> throw Refused.invalid("a change of users without a change");
         }
-        requireAdministrator(newUsers, newRoles);
+        boolean staysOpen = rules.isOpen() && !change.hasAddUser();
+        if (!staysOpen) {
+            requireAdministrator(newUsers, newRoles);
+        }
         requireRoom(sizeOf(newUsers, newRoles) + sizeOfTokens());
         users = newUsers;
         roles = newRoles;
+        arePrepared = staysOpen && !users.isEmpty();
         for (LiveToken token : List.copyOf(tokens.values())) {
             if (!users.containsKey(token.record().getUser())) {
                 remove(token);
@@ -181,6 +203,25 @@ public final class AccessTable {
         }
         compile();
         return Results.accessChanged(existed, 0);
+    }
+
+    /**
+     * Adds the user that turns authentication on. It must administer, so that a forgotten --prepare locks out no
+     * client.
+     */
+    private void addFirst(User user, NavigableMap<String, User> newUsers) throws Refused {
+        if (newUsers.containsKey(user.getName())) {
+            throw Refused.invalid(
+                    "there is a prepared user '" + user.getName() + "' already; to turn authentication on,"
+                            + " add an administrator with another name, or remove this user first");
+        }
+        add(user, newUsers);
+        // Until all members can prepare users, all must store the result that requireAdministrator gives.
+        if (usedFormat.getAsInt() >= FormatVersions.WITH_PREPARED_USERS && !administers(user, roles)) {
+            throw Refused.invalid("this user would turn authentication on, so it needs the role '" + AccessRules.ADMIN
+                    + "', and a password or a certificate; to add a user while authentication stays off, prepare it:"
+                    + " balsa user add NAME --prepare");
+        }
     }
 
     private void add(User user, NavigableMap<String, User> newUsers) throws Refused {
@@ -356,7 +397,8 @@ public final class AccessTable {
     }
 
     private void compile() {
-        rules = AccessRules.of(users.values(), roles, records());
+        AccessRules ofUsers = AccessRules.of(users.values(), roles, records());
+        rules = arePrepared ? AccessRules.preparing(ofUsers) : ofUsers;
         bytes = sizeOf(users, roles) + sizeOfTokens();
     }
 
@@ -367,14 +409,16 @@ public final class AccessTable {
     // ---- checks ----------------------------------------------------------------------------------------------------
 
     /** A token does not count, since it may expire. */
+    private static boolean administers(User user, NavigableMap<String, Role> roles) {
+        return (user.hasPassword() || user.getByCertificate())
+                && user.getRolesList().stream()
+                        .flatMap(role -> AccessRules.grantsOf(role, roles).stream())
+                        .anyMatch(grant -> grant.right() == Right.ADMINISTER);
+    }
+
     private static void requireAdministrator(NavigableMap<String, User> users, NavigableMap<String, Role> roles)
             throws Refused {
-        boolean isThere = users.values().stream()
-                .filter(user -> user.hasPassword() || user.getByCertificate())
-                .flatMap(user -> user.getRolesList().stream())
-                .flatMap(role -> AccessRules.grantsOf(role, roles).stream())
-                .anyMatch(grant -> grant.right() == Right.ADMINISTER);
-        if (!users.isEmpty() && !isThere) {
+        if (!users.isEmpty() && users.values().stream().noneMatch(user -> administers(user, roles))) {
             throw Refused.invalid("no user could administer the cluster then; one user needs the role '"
                     + AccessRules.ADMIN + "', and a password or a certificate");
         }
@@ -446,11 +490,18 @@ public final class AccessTable {
                 .addAllTokens(records().stream()
                         .map(token -> token.toBuilder().clearHash().build())
                         .toList());
-        users.values()
-                .forEach(user -> list.addUsers(
-                        user.hasPassword()
-                                ? user.toBuilder().setPassword(PasswordHash.getDefaultInstance())
-                                : user.toBuilder()));
+        List<User> shown = users.values().stream()
+                .map(user -> user.hasPassword()
+                        ? user.toBuilder()
+                                .setPassword(PasswordHash.getDefaultInstance())
+                                .build()
+                        : user)
+                .toList();
+        if (arePrepared) {
+            list.addAllPreparedUsers(shown);
+        } else {
+            list.addAllUsers(shown);
+        }
         NavigableMap<String, Role> all = new TreeMap<>(roles);
         all.put(
                 AccessRules.ADMIN,
@@ -470,7 +521,13 @@ public final class AccessTable {
                         role -> SnapshotRecord.newBuilder().setRole(role).build()),
                 SnapshotSection.of(
                         users.values(),
-                        user -> SnapshotRecord.newBuilder().setUser(user).build()),
+                        arePrepared
+                                ? user -> SnapshotRecord.newBuilder()
+                                        .setPreparedUser(user)
+                                        .build()
+                                : user -> SnapshotRecord.newBuilder()
+                                        .setUser(user)
+                                        .build()),
                 tokens.cut((id, token) -> List.of(
                         SnapshotRecord.newBuilder().setToken(token.record()).build())));
     }
@@ -489,6 +546,19 @@ public final class AccessTable {
 
     /** Adds a user from a snapshot. Users come before tokens. */
     public void restore(User user) {
+        Invariant.check(!arePrepared, "all users are prepared, or none");
+        restoreUser(user);
+    }
+
+    /** Adds a prepared user from a snapshot. */
+    public void restorePrepared(User user) {
+        Invariant.check(arePrepared || users.isEmpty(), "all users are prepared, or none");
+        Invariant.check(usedFormat.getAsInt() >= FormatVersions.WITH_PREPARED_USERS, "users can be prepared");
+        arePrepared = true;
+        restoreUser(user);
+    }
+
+    private void restoreUser(User user) {
         Invariant.check(isValid(() -> add(user, users)), "a user is valid, and is there once");
         Invariant.check(users.get(user.getName()).equals(user), "the roles of a user are sorted");
     }

@@ -339,6 +339,110 @@ class AccessTableTest {
         return session.send(as(user, session.next().setCloseSession(CloseSession.getDefaultInstance())));
     }
 
+    private Result prepares(User.Builder user) {
+        return replica.execute(Command.newBuilder()
+                .setVersion(FormatVersions.WITH_PREPARED_USERS)
+                .setChangeAccess(ChangeAccess.newBuilder().setPrepareUser(user))
+                .build());
+    }
+
+    private void prepareShop() {
+        changed(it -> it.setAddRole(role("seller", Right.RIGHT_WRITE, "shop/")));
+        assertThat(prepares(user("shop", "seller")).hasAccessChanged()).isTrue();
+    }
+
+    @Test
+    void noChangeOfPreparedUsersClosesTheCluster() {
+        prepareShop();
+        assertThat(prepares(user("backup", "admin")).hasAccessChanged()).isTrue();
+        changed(it -> it.setGrantRoles(user("shop", "admin")));
+        changed(it -> it.setGrantRights(role("seller", Right.RIGHT_ADMINISTER, "")));
+        changed(it -> it.setSetPassword(user("shop")));
+        addToken();
+
+        assertThat(replica.machine().accessRules().isOpen()).isTrue();
+        assertThat(puts(UserRights.NO_USER, openAs(UserRights.NO_USER), "any").hasWritten())
+                .isTrue();
+        assertThat(list().getUsersList()).as("what an older client sees").isEmpty();
+        assertThat(list().getPreparedUsersList()).extracting(User::getName).containsExactly("backup", "shop");
+        assertThat(list().getPreparedUsersList())
+                .extracting(User::getPassword)
+                .containsOnly(PasswordHash.getDefaultInstance());
+
+        changed(it -> it.setRemoveUser("backup"));
+        changed(it -> it.setRemoveUser("shop"));
+        assertThat(replica.machine().accessRules()).isSameAs(AccessRules.OPEN);
+    }
+
+    @Test
+    void theFirstAddedUserTurnsAuthenticationOnForThePreparedOnes() {
+        TestSession session = openAs(UserRights.NO_USER);
+        prepareShop();
+        addToken();
+        changed(it -> it.setAddUser(user("root", "admin")));
+
+        assertThat(list().getUsersList()).extracting(User::getName).containsExactly("root", "shop");
+        assertThat(list().getPreparedUsersList()).isEmpty();
+        assertThat(replica.machine().accessRules().prepared()).isEmpty();
+        assertThat(replica.machine().accessRules().ofToken("secret")).isPresent();
+        assertThat(error(puts(UserRights.NO_USER, session, "shop/a"))).isEqualTo(Error.Code.DENIED);
+        assertThat(puts("shop", session, "shop/a").hasWritten()).isTrue();
+        assertThat(error(puts("shop", session, "other"))).isEqualTo(Error.Code.DENIED);
+    }
+
+    @Test
+    void aUserThatWasMeantToBePreparedLocksOutNoClient() {
+        prepareShop();
+        prepares(user("backup", "admin"));
+        refused("balsa user add NAME --prepare", it -> it.setAddUser(user("billing", "seller")));
+        refused(
+                "a password or a certificate",
+                it -> it.setAddUser(user("root", "admin").clearPassword()));
+        refused("there is a prepared user 'backup' already", it -> it.setAddUser(user("backup", "admin")));
+        for (User.Builder invalid : List.of(user("shop"), user("a:b"), user("billing", "unknown"))) {
+            assertThat(error(prepares(invalid))).isEqualTo(Error.Code.INVALID);
+        }
+        assertThat(replica.machine().accessRules().isOpen()).isTrue();
+        assertThat(list().getPreparedUsersCount()).isEqualTo(2);
+    }
+
+    /** Older members store the same result, and can't prepare users. */
+    @Test
+    void preparingIsOfferedOnlyOnceAllMembersKnowIt() {
+        replica.uses(FormatVersions.WITH_PREPARED_USERS - 1);
+        assertThat(change(it -> it.setAddUser(user("shop"))).getError().getMessage())
+                .isEqualTo("no user could administer the cluster then; one user needs the role 'admin', and a"
+                        + " password or a certificate");
+        refused("without a change", it -> it.setPrepareUser(user("shop")));
+    }
+
+    @Test
+    void preparingAUserNeverOpensACluster() {
+        addUsers();
+        assertThat(prepares(user("billing", "seller")).hasAccessChanged()).isTrue();
+        assertThat(replica.machine().accessRules().ofUser("billing")).isPresent();
+        assertThat(list().getPreparedUsersList()).isEmpty();
+    }
+
+    @Test
+    void preparedUsersStayPreparedInSnapshotsAndRestoredClusters() throws IOException {
+        prepareShop();
+        addToken();
+        byte[] snapshot = replica.snapshot();
+        assertThat(snapshot[11]).isEqualTo((byte) FormatVersions.SNAPSHOT_WITH_PREPARED_USERS);
+        assertThat(replica.restored().snapshot()).isEqualTo(snapshot);
+
+        ByteArrayOutputStream forNewCluster = new ByteArrayOutputStream();
+        FormerState.writeForNewCluster(new ByteArrayInputStream(snapshot), 1_000_000, forNewCluster);
+        for (byte[] bytes : List.of(snapshot, forNewCluster.toByteArray())) {
+            CoordinationStateMachine restored = new CoordinationStateMachine();
+            restored.restore(new ByteArrayInputStream(bytes));
+            assertThat(restored.accessRules().isOpen()).isTrue();
+            assertThat(restored.accessRules().prepared().orElseThrow().ofToken("secret"))
+                    .isPresent();
+        }
+    }
+
     /** Older servers ignore the user of a command, and must have the same state. */
     @Test
     void withoutUsersTheUserOfACommandDoesNotCount() {

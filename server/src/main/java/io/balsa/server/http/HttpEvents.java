@@ -225,17 +225,22 @@ final class HttpEvents implements EventStream {
 
     @Override
     public void send(String id, String kind, Map<String, ?> data) {
-        queue(Content.json(start(id, kind), List.of(data), "\n\n"), false);
+        queue(Content.json(start(kind), List.of(data), end(id)), false);
     }
 
-    private static String start(String id, String kind) {
-        return "id: " + id + "\nevent: " + kind + "\ndata: ";
+    private static String start(String kind) {
+        return "event: " + kind + "\ndata: ";
+    }
+
+    /** The id comes last. Some clients take it at once, and would resume after an event whose data was cut off. */
+    private static String end(String id) {
+        return "\nid: " + id + "\n\n";
     }
 
     @Override
     public PagedEvent sendInPages(String id, String kind, Map<String, ?> fields, String arrayName) {
         String object = JsonWriter.write(fields);
-        String start = start(id, kind) + object.substring(0, object.length() - 1) + ",\"" + arrayName + "\":[";
+        String start = start(kind) + object.substring(0, object.length() - 1) + ",\"" + arrayName + "\":[";
         return new PagedEvent() {
             private boolean hasPages;
             private boolean hasItems;
@@ -244,7 +249,7 @@ final class HttpEvents implements EventStream {
             public void add(List<?> items, boolean isLast) {
                 if (!items.isEmpty() || isLast) {
                     String before = (hasPages ? "" : start) + (hasItems && !items.isEmpty() ? "," : "");
-                    queue(Content.json(before, items, isLast ? "]}\n\n" : ""), !isLast);
+                    queue(Content.json(before, items, isLast ? "]}" + end(id) : ""), !isLast);
                     hasPages = true;
                     hasItems |= !items.isEmpty();
                 }

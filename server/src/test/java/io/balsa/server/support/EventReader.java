@@ -47,9 +47,9 @@ public final class EventReader implements AutoCloseable {
         Map<String, String> fields = new HashMap<>();
         while (true) {
             String line = each.next();
-            if (line.startsWith("data: ")) {
+            if (line.isEmpty() && fields.containsKey("data")) {
                 lastId = fields.get("id");
-                return Cli.parseJson(line.substring(6));
+                return Cli.parseJson(fields.get("data"));
             }
             int colon = line.indexOf(": ");
             if (colon > 0) {

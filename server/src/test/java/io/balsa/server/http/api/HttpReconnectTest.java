@@ -11,11 +11,14 @@ import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An {@code EventSource} reconnects when a stream with status 200 ends, and gives up for good at any other status. */
 @Timeout(TestTimeouts.TEST_SECONDS)
@@ -94,6 +97,20 @@ class HttpReconnectTest {
         port.show(node);
         node.close();
         assertReconnects(ask(WATCH, EVENT_SOURCE));
+    }
+
+    /** Version 2 of npm's eventsource takes an id at once, so it would skip a list whose data was cut off. */
+    @ParameterizedTest
+    @ValueSource(strings = {"key?name=a", "keys?prefix=a", "lock?name=a", "services?name=a"})
+    void theIdOfAnEventFollowsItsData(String path) {
+        port.show(node);
+        try (RawConnection watch = send("/v1/watch/" + path, EVENT_SOURCE)) {
+            assertThat(Stream.generate(watch::line)
+                            .filter(line -> line.matches("(id|event|data): .*"))
+                            .map(line -> line.substring(0, line.indexOf(':')))
+                            .limit(3))
+                    .containsExactly("event", "data", "id");
+        }
     }
 
     @Test

@@ -1,2 +1,0 @@
-/** What the watches of sessions and of service discovery share. */
-package io.balsa.statemachine.internal.watches;

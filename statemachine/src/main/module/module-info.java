@@ -32,8 +32,6 @@ module io.balsa.statemachine {
     exports io.balsa.statemachine.internal.state to
             io.balsa.simulation,
             io.balsa.transaction;
-    exports io.balsa.statemachine.internal.watches to
-            io.balsa.discovery;
 
     // Protobuf calls the methods of generated classes by reflection.
     exports io.balsa.statemachine.internal.proto to

@@ -10,6 +10,7 @@ import io.balsa.cap.internal.detection.PartitionDetector;
 import io.balsa.cap.internal.detection.PartitionDetector.Outgoing;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.RedeliveringListener;
 import io.balsa.raft.internal.platform.pools.SchedulingPool;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.Clock;
@@ -17,10 +18,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +66,10 @@ public final class CapManager implements AutoCloseable {
     private final Clock clock;
     private final CapRules rules;
     private final RequestHealth requests;
-    private final List<CapListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Listening> listeners = new CopyOnWriteArrayList<>();
+    /** The redeliveries that are due. The next check of the cluster runs them. */
+    private final Queue<Runnable> redeliveries = new ConcurrentLinkedQueue<>();
+
     /** Guarded by itself. */
     private final PartitionDetector detector;
 
@@ -137,14 +143,31 @@ public final class CapManager implements AutoCloseable {
         return requests;
     }
 
-    /** Adds a listener for later changes. */
+    private record Listening(CapListener listener, RedeliveringListener<CapEvent> calls) {}
+
+    /**
+     * Adds a listener for later changes. If it throws, it gets that event again after 100 ms to 10 s. If the state
+     * changes before then, it gets one event for both changes.
+     */
     public void addListener(CapListener listener) {
-        listeners.add(listener);
+        listeners.add(new Listening(
+                listener,
+                new RedeliveringListener<>(
+                        "the mode of node " + node.id(),
+                        listener::onChange,
+                        redeliveries::add,
+                        (missed, later) -> new CapEvent(missed.before(), later.now(), later.atMillis()))));
     }
 
     /** Removes a listener. It may hear of one more change that is under way. */
     public void removeListener(CapListener listener) {
-        listeners.remove(listener);
+        listeners.stream()
+                .filter(each -> each.listener().equals(listener))
+                .findFirst()
+                .ifPresent(removed -> {
+                    listeners.remove(removed);
+                    removed.calls().close();
+                });
     }
 
     /** Has reads served by the degradation strategy until {@link #restore}. */
@@ -225,6 +248,9 @@ public final class CapManager implements AutoCloseable {
         if (!after.state().equals(before.state())) {
             tell(new CapEvent(before.state(), after.state(), now));
         }
+        for (Runnable due = redeliveries.poll(); due != null; due = redeliveries.poll()) {
+            due.run();
+        }
     }
 
     private Map<NodeId, PeerState> detect() {
@@ -300,13 +326,7 @@ public final class CapManager implements AutoCloseable {
                 && event.now().sinceMillis() != event.before().sinceMillis()) {
             beginRecovery();
         }
-        for (CapListener listener : listeners) {
-            try {
-                listener.onChange(event);
-            } catch (RuntimeException failure) {
-                LOG.warn("a listener of node {} failed", node.id(), failure);
-            }
-        }
+        listeners.forEach(each -> each.calls().accept(event));
     }
 
     private void beginRecovery() {
@@ -335,6 +355,7 @@ public final class CapManager implements AutoCloseable {
     /** Ends the thread. The last state stays. */
     @Override
     public void close() {
+        listeners.forEach(each -> each.calls().close());
         ScheduledExecutorService running = thread;
         if (running != null) {
             running.shutdownNow();

@@ -1,6 +1,7 @@
 package io.balsa.cap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapRules.Observation;
 import io.balsa.cap.CapRules.Position;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,31 @@ class CapManagerTest {
                 .orElseThrow();
         assertThat(lost.nodes()).isNotEmpty().isSubsetOf(cluster.ids.subList(2, 5));
         assertThat(lost.atMillis()).isEqualTo(lost.now().sinceMillis()).isBetween(107_000L, 120_000L);
+    }
+
+    @Test
+    void aListenerThatThrewGetsTheChangeThatItMissed() {
+        SimulatedCluster cluster = new SimulatedCluster(3, CapOptionsTest.read(DETECTION, "heartbeat"));
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        List<CapEvent> accepted = new ArrayList<>();
+        cluster.manager(1).addListener(event -> {
+            if (isBroken.get()) {
+                throw new IllegalStateException("a listener that fails");
+            }
+            accepted.add(event);
+        });
+        cluster.cutOff(1);
+        cluster.run(20);
+        isBroken.set(false);
+
+        await().pollInSameThread().until(() -> {
+            cluster.run(1);
+            return !accepted.isEmpty();
+        });
+        assertThat(accepted).singleElement().satisfies(event -> {
+            assertThat(event.before().mode()).isEqualTo(CapMode.NORMAL);
+            assertThat(event.now().mode()).isEqualTo(CapMode.DEGRADED);
+        });
     }
 
     @Test

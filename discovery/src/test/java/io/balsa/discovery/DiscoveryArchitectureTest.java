@@ -73,7 +73,6 @@ class DiscoveryArchitectureTest {
                                 "io.balsa.discovery.backend..",
                                 "io.balsa.statemachine.session..",
                                 "io.balsa.statemachine.internal.services",
-                                "io.balsa.statemachine.internal.watches",
                                 "io.balsa.raft.client",
                                 "io.balsa.raft.internal.client.."))
                 .toArray(String[]::new);

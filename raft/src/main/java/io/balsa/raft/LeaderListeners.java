@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.RedeliveringListener;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.health.Activities;
 import io.balsa.raft.internal.health.Part;
@@ -48,9 +49,9 @@ final class LeaderListeners implements RoleListener {
     private final AtomicReference<Thread> drainer = new AtomicReference<>();
 
     // Used only by the thread that drains the updates.
-    private final List<Consumer<? super Optional<NodeId>>> listeners = new ArrayList<>();
+    private final List<RedeliveringListener<Optional<NodeId>>> listeners = new ArrayList<>();
     private final List<LeadershipListener> leadershipListeners = new ArrayList<>();
-    private final List<Consumer<? super Configuration>> memberListeners = new ArrayList<>();
+    private final List<RedeliveringListener<Configuration>> memberListeners = new ArrayList<>();
     private Optional<NodeId> leader = Optional.empty();
     private boolean hasEnded;
 
@@ -82,8 +83,7 @@ final class LeaderListeners implements RoleListener {
     void add(Consumer<? super Optional<NodeId>> listener) {
         hasListeners = true;
         register(() -> {
-            listeners.add(listener);
-            tell(() -> listener.accept(leader));
+            follow(listeners, "leader", listener, leader);
         });
     }
 
@@ -107,9 +107,18 @@ final class LeaderListeners implements RoleListener {
     void addForMembers(Consumer<? super Configuration> listener) {
         register(() -> {
             updateMembers();
-            memberListeners.add(listener);
-            tell(() -> listener.accept(members));
+            follow(memberListeners, "members", listener, members);
         });
+    }
+
+    private <T> void follow(List<RedeliveringListener<T>> all, String what, Consumer<? super T> listener, T state) {
+        RedeliveringListener<T> added =
+                new RedeliveringListener<>("the " + what + " of node " + self, listener, this::later);
+        if (hasEnded) {
+            added.close();
+        }
+        all.add(added);
+        added.accept(state);
     }
 
     private void register(Runnable registration) {
@@ -248,6 +257,8 @@ final class LeaderListeners implements RoleListener {
 
     private void endNow() {
         hasEnded = true;
+        listeners.forEach(RedeliveringListener::close);
+        memberListeners.forEach(RedeliveringListener::close);
         setLeader(Optional.empty());
     }
 

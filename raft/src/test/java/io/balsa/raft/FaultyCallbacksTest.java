@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.FaultyAppender;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.network.CapturedWarnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,7 +98,43 @@ class FaultyCallbacksTest extends GroupFixture {
             group.close();
 
             gate.countDown();
-            await(() -> warnings.messages().stream().anyMatch(line -> line.startsWith("a listener of node n1 failed")));
+            await(() -> warnings.messages().stream()
+                    .anyMatch(line -> line.startsWith("the leader of node n1: the listener failed")));
         }
+    }
+
+    @Test
+    void aListenerOfTheLeaderOrTheMembersGetsThemAgainAfterItThrew() throws Exception {
+        RaftGroup<Words> group = start(new Members("n1").builder("n1", data).state(Words::new));
+        get(group.propose(command("tea=3")));
+        List<Object> accepted = new CopyOnWriteArrayList<>();
+        AtomicInteger starts = new AtomicInteger();
+        group.onLeadership(new LeadershipListener() {
+            @Override
+            public void started(long fencingToken) {
+                starts.incrementAndGet();
+                throw new IllegalStateException("of the listener");
+            }
+
+            @Override
+            public void stopped() {}
+        });
+        group.onLeaderChange(failingTwice(leader -> leader.ifPresent(accepted::add)));
+        group.onMembersChange(
+                failingTwice(members -> accepted.add(members.members().size())));
+
+        await(() -> accepted.size() == 2);
+        assertThat(accepted).containsExactlyInAnyOrder(NodeId.of("n1"), 1);
+        assertThat(starts).as("a single event is not repeated").hasValue(1);
+    }
+
+    private static <T> Consumer<T> failingTwice(Consumer<T> listener) {
+        AtomicInteger calls = new AtomicInteger();
+        return state -> {
+            if (calls.incrementAndGet() <= 2) {
+                throw new IllegalStateException("of the listener");
+            }
+            listener.accept(state);
+        };
     }
 }

@@ -114,10 +114,12 @@ public final class EventualMap<V> {
 
     /**
      * Tells a listener of all keys that are there, and then of each change on this node, by whichever node it was made. One call at a time,
-     * on a thread of the map; the listener may block.
+     * on a thread of the map; the listener may block. If it throws, it gets the current value of that key again, after
+     * 100 ms to 10 s. Other keys do not wait for that.
      */
     public Registration watch(MapListener<V> listener) {
-        MapWatch watch = new MapWatch(node::runAside, key -> listener.changed(key, local(key)), map::unlisten);
+        MapWatch watch =
+                new MapWatch(map.name(), node::runAside, key -> listener.changed(key, local(key)), map::unlisten);
         map.listen(watch);
         List<String> present = new ArrayList<>();
         map.forEach((key, values) -> present.add(key));

@@ -1,9 +1,11 @@
 package io.balsa.cap.map;
 
+import io.balsa.raft.internal.client.Redelivery;
 import io.balsa.statemachine.session.Registration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -15,16 +17,21 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
     private final Consumer<Runnable> threads;
     private final Consumer<String> listener;
     private final Consumer<MapWatch> end;
+    private final Redelivery redelivery;
     // Guarded by itself.
     private final Set<String> changed = new LinkedHashSet<>();
+    /** The keys on which the listener threw, and which wait for the redelivery. Guarded by {@code changed}. */
+    private final Set<String> failed = new LinkedHashSet<>();
+
     private boolean isRunning;
     private volatile boolean isClosed;
 
     /** @param threads runs tasks away from the caller's thread */
-    MapWatch(Consumer<Runnable> threads, Consumer<String> listener, Consumer<MapWatch> end) {
+    MapWatch(String map, Consumer<Runnable> threads, Consumer<String> listener, Consumer<MapWatch> end) {
         this.threads = threads;
         this.listener = listener;
         this.end = end;
+        this.redelivery = new Redelivery("the watch of map '" + map + "'", this::redeliver);
     }
 
     @Override
@@ -43,12 +50,21 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
         for (String key = next(); key != null; key = next()) {
             try {
                 listener.accept(key);
-            } catch (RuntimeException | Error failure) {
-                // The rest is told by another task; this one ends with the failure, which is logged.
-                threads.accept(this::tell);
-                throw failure;
+            } catch (Throwable failure) {
+                synchronized (changed) {
+                    failed.add(key);
+                }
+                redelivery.failed(failure);
             }
         }
+    }
+
+    private void redeliver() {
+        List<String> keys;
+        synchronized (changed) {
+            keys = List.copyOf(failed);
+        }
+        accept(keys);
     }
 
     private String next() {
@@ -60,6 +76,7 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
             }
             String key = keys.next();
             keys.remove();
+            failed.remove(key);
             return key;
         }
     }
@@ -67,6 +84,7 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
     @Override
     public void close() {
         isClosed = true;
+        redelivery.close();
         end.accept(this);
     }
 }

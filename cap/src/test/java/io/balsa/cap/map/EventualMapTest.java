@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -221,6 +222,25 @@ class EventualMapTest {
         watch.close();
         maps.get(1).put("b", "3").join();
         assertThat(heard).doesNotContainKey("b");
+    }
+
+    @Test
+    void aListenerGetsAKeyAgainOnWhichItThrew() {
+        EventualMap<String> map = startAll(OPTIONS).get(0);
+        Map<String, String> applied = new ConcurrentHashMap<>();
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        var watch = map.watch((key, value) -> {
+            if (key.equals("payments") && isBroken.get()) {
+                throw new IllegalStateException("a listener that fails");
+            }
+            applied.put(key, value.orElseThrow());
+        });
+        map.put("payments", "off").join();
+        map.put("search", "on").join();
+        await().until(() -> applied.equals(Map.of("search", "on")));
+        isBroken.set(false);
+        await().until(() -> applied.equals(Map.of("search", "on", "payments", "off")));
+        watch.close();
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.internal.base.logging.Log;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -17,11 +15,12 @@ public final class CachedValue<T> implements Supplier<T> {
     private final String key;
     private final ValueType<T> type;
     private final T fallback;
-    private final List<Consumer<? super T>> listeners = new CopyOnWriteArrayList<>();
+    private final CacheListeners.Of<T> listeners;
     private volatile T present;
 
-    CachedValue(String key, ValueType<T> type, T fallback) {
+    CachedValue(String key, ValueType<T> type, T fallback, CacheListeners all) {
         this.key = key;
+        this.listeners = all.of("the value of '" + key + "'", (missed, later) -> later);
         this.type = type;
         this.fallback = fallback;
         this.present = fallback;
@@ -36,11 +35,11 @@ public final class CachedValue<T> implements Supplier<T> {
     }
 
     /**
-     * Calls a listener with each new value, on the thread of the cache. Later changes wait for it. It is not called with the present value.
+     * Calls a listener with each new value, but not with the current one. The listeners of a cache run one at a time,
+     * and later changes wait for them. One that throws gets the current value again, after 100 ms to 10 s.
      */
     public Registration onChange(Consumer<? super T> listener) {
-        listeners.add(listener);
-        return () -> listeners.remove(listener);
+        return listeners.add(listener);
     }
 
     /**
@@ -55,7 +54,7 @@ public final class CachedValue<T> implements Supplier<T> {
             return () -> {};
         }
         present = next;
-        return () -> listeners.forEach(listener -> KeyValueCache.call(key, listener, next));
+        return () -> listeners.call(next);
     }
 
     /** A value may be secret, and the message of a parser may have it. So the warning has neither. */

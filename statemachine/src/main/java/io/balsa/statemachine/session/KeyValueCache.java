@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,7 +46,8 @@ public final class KeyValueCache implements AutoCloseable {
     private final String prefix;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final Map<Definition<?>, CachedValue<?>> typed = new ConcurrentHashMap<>();
-    private final List<Consumer<? super Set<String>>> listeners = new CopyOnWriteArrayList<>();
+    private final CacheListeners allListeners = new CacheListeners();
+    private final CacheListeners.Of<Set<String>> listeners;
     private final KeyWatch watch;
     /** By name. Written under the lock of this object. */
     private volatile Map<String, KeyValue> copy = Map.of();
@@ -57,6 +57,7 @@ public final class KeyValueCache implements AutoCloseable {
 
     private KeyValueCache(KeyValues values, String prefix) {
         this.prefix = prefix;
+        this.listeners = allListeners.of("the cache of '" + prefix + "…'", KeyValueCache::union);
         this.watch = values.watch(KeyRange.of(prefix), new KeyChangeListener() {
             @Override
             public void onChanges(KeyChanges changes) {
@@ -70,6 +71,7 @@ public final class KeyValueCache implements AutoCloseable {
                         KeyValueCache.this.prefix,
                         cause.getMessage());
                 loaded.completeExceptionally(cause);
+                allListeners.close();
             }
         });
     }
@@ -204,21 +206,21 @@ public final class KeyValueCache implements AutoCloseable {
 
     private synchronized <T> CachedValue<?> define(Definition<T> definition) {
         return typed.computeIfAbsent(definition, key -> {
-            CachedValue<T> value =
-                    new CachedValue<>(prefix + definition.name(), definition.type(), definition.fallback());
+            CachedValue<T> value = new CachedValue<>(
+                    prefix + definition.name(), definition.type(), definition.fallback(), allListeners);
             value.update(copy.get(definition.name()));
             return value;
         });
     }
 
     /**
-     * Calls a listener after changes, on the thread of the cache. Later changes wait for it.
+     * Calls a listener after changes. The listeners of a cache run one at a time, and later changes wait for them. One
+     * that throws gets the same names again, after 100 ms to 10 s or with the next change.
      *
      * @param listener gets the names whose value has changed, also those that have none any more
      */
     public Registration onChange(Consumer<? super Set<String>> listener) {
-        listeners.add(listener);
-        return () -> listeners.remove(listener);
+        return listeners.add(listener);
     }
 
     private void take(KeyChanges changes) {
@@ -246,22 +248,20 @@ public final class KeyValueCache implements AutoCloseable {
         loaded.complete(null);
         calls.forEach(Runnable::run);
         if (!changed.isEmpty()) {
-            listeners.forEach(listener -> call(prefix, listener, Collections.unmodifiableSet(changed)));
+            listeners.call(Collections.unmodifiableSet(changed));
         }
     }
 
-    /** Calls a listener of the application. Whatever it throws, the cache goes on, and calls the other listeners. */
-    static <T> void call(String key, Consumer<T> listener, T argument) {
-        try {
-            listener.accept(argument);
-        } catch (RuntimeException | Error e) {
-            LOG.error("a listener for changes of '{}' failed", key, e);
-        }
+    private static Set<String> union(Set<String> missed, Set<String> later) {
+        Set<String> names = new TreeSet<>(missed);
+        names.addAll(later);
+        return Collections.unmodifiableSet(names);
     }
 
     /** Ends the cache. Its values stay as they are. Closing twice does nothing. */
     @Override
     public void close() {
+        allListeners.close();
         watch.close();
     }
 }

@@ -3,7 +3,10 @@ package io.balsa.statemachine.session;
 /** Gets the changes of a session, in order, on a thread of the session that may block. */
 @FunctionalInterface
 public interface SessionListener {
-    /** Called with the present state first, and after each change. */
+    /**
+     * Called with the current state first, and after each change. If it throws, it gets the state again after 100 ms to
+     * 10 s, unless that has changed or is {@link SessionState#CLOSED}.
+     */
     void onStateChanged(SessionState state);
 
     /**

@@ -11,8 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -96,6 +99,39 @@ class KeyValueCacheTest {
             client.keyValues().delete("changing/size");
             awaitValue(size, 10);
             assertThat(sizes.poll(LONG.toSeconds(), TimeUnit.SECONDS)).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void aListenerThatThrewGetsWhatItMissed() {
+        put("missed/payments", "on");
+        try (KeyValueCache cache = KeyValueCache.open(client.keyValues(), "missed/")) {
+            CachedValue<String> payments = cache.text("payments", "");
+            AtomicBoolean isBroken = new AtomicBoolean(true);
+            List<Object> accepted = new CopyOnWriteArrayList<>();
+            List<Object> healthy = new CopyOnWriteArrayList<>();
+            Consumer<Object> listener = state -> {
+                if (isBroken.get()) {
+                    throw new IllegalStateException("a broken listener");
+                }
+                accepted.add(state);
+            };
+            payments.onChange(listener);
+            cache.onChange(listener);
+            payments.onChange(healthy::add);
+            cache.onChange(healthy::add);
+
+            put("missed/payments", "slow");
+            Awaitility.await().until(() -> healthy.size() == 2);
+            put("missed/payments", "off");
+            Awaitility.await().until(() -> healthy.size() == 4);
+            put("missed/other", "1");
+            Awaitility.await().until(() -> healthy.size() == 5);
+            isBroken.set(false);
+
+            Awaitility.await().until(() -> accepted.size() >= 2);
+            assertThat(accepted).containsExactlyInAnyOrder("off", Set.of("payments", "other"));
+            assertThat(healthy).containsExactly("slow", Set.of("payments"), "off", Set.of("payments"), Set.of("other"));
         }
     }
 

@@ -433,6 +433,43 @@ class SessionRecoveryTest {
     }
 
     @Test
+    void aListenerThatThrewGetsTheCurrentStateAgain() {
+        List<SessionState> thrownOn = new ArrayList<>();
+        session.addListener(state -> {
+            if (thrownOn.size() < 2) {
+                thrownOn.add(state);
+                throw new IllegalStateException("a listener that fails");
+            }
+            states.add(state);
+        });
+        time.advance(OUTAGE_MILLIS);
+        assertThat(thrownOn).containsExactly(SessionState.CONNECTED, SessionState.CONNECTED);
+        assertThat(states).containsExactly(SessionState.CONNECTED);
+    }
+
+    @Test
+    void aRemovedListenerOrAPastStateIsNotRepeated() {
+        List<SessionState> ofRemoved = new ArrayList<>();
+        Registration removed = session.addListener(state -> {
+            ofRemoved.add(state);
+            throw new IllegalStateException("a listener that fails");
+        });
+        session.addListener(state -> {
+            states.add(state);
+            if (state == SessionState.CONNECTED) {
+                throw new IllegalStateException("a listener that fails");
+            }
+        });
+        removed.close();
+        loseConnection();
+        time.advance(OUTAGE_MILLIS);
+        assertThat(ofRemoved).containsExactly(SessionState.CONNECTED);
+        assertThat(states.stream().dropWhile(SessionState.CONNECTED::equals))
+                .doesNotContain(SessionState.CONNECTED)
+                .containsOnlyOnce(SessionState.LOST);
+    }
+
+    @Test
     void theNextSessionOpensAfterASlowListenerOfTheLoss() {
         List<SessionState> during = new ArrayList<>();
         session.addListener(state -> {

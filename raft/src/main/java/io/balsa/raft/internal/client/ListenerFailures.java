@@ -1,11 +1,11 @@
-package io.balsa.statemachine.internal.watches;
+package io.balsa.raft.internal.client;
 
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.port.Backoff;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Logs the failures of one watch's listener, and sets the backoff after each. One thread at a time uses it. */
+/** Logs the failures of one listener, and sets the backoff after each. One thread at a time uses it. */
 public final class ListenerFailures {
     private static final Log LOG = Log.of(ListenerFailures.class);
     private static final Backoff BACKOFF = Backoff.ofMillis(100, 10_000);

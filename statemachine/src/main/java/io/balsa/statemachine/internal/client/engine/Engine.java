@@ -93,7 +93,7 @@ public final class Engine {
         this.seen = new SeenLog(() -> sessions().endWithTheirCluster());
         this.reads = new SessionReads(this, client, !opensOnDemand);
         this.parked = new ParkedQueries(this, client);
-        this.listeners = new StateListeners(loop, runtime.events());
+        this.listeners = new StateListeners(loop, runtime.events(), runtime::nanoTime);
         this.commands = new Sender(this);
         this.sessions = new SessionSuccession(this, opened, explanation);
     }

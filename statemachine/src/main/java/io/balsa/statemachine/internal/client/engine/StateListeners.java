@@ -2,6 +2,7 @@ package io.balsa.statemachine.internal.client.engine;
 
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ListenerFailures;
 import io.balsa.raft.internal.client.engine.Loop;
 import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Owned by the loop. */
 public final class StateListeners {
@@ -22,29 +24,57 @@ public final class StateListeners {
 
     private final Loop loop;
     private final Executor events;
+    private final LongSupplier clock;
     private final List<Listening> listeners = new ArrayList<>();
     private SessionState last = SessionState.CONNECTED;
 
     /** One listener, and the last of its calls. */
     private final class Listening {
         private final SessionListener listener;
+        private final ListenerFailures failures = new ListenerFailures();
         private SessionState told;
+        private Runnable cancelRedelivery = () -> {};
         private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
 
         Listening(SessionListener listener) {
             this.listener = listener;
         }
 
+        void callWith(SessionState state) {
+            cancelRedelivery.run();
+            call(each -> each.onStateChanged(state), failure -> {
+                if (state == SessionState.CLOSED) {
+                    LISTENER_FAILED.log("on " + state, failure);
+                } else {
+                    loop.execute(() -> redeliverLater(state, failure));
+                }
+            });
+            told = state;
+        }
+
+        private void redeliverLater(SessionState state, Throwable failure) {
+            long delayNanos = failures.backoffNanos("the state " + state + " of a session", failure, clock.getAsLong());
+            if (told == state) {
+                cancelRedelivery.run();
+                cancelRedelivery = loop.schedule(delayNanos, () -> {
+                    if (listeners.contains(this)) {
+                        callWith(state);
+                    }
+                });
+            }
+        }
+
         /** Calls the listener after its earlier calls. */
-        void call(String what, Consumer<SessionListener> call) {
+        void call(Consumer<SessionListener> call, Consumer<Throwable> onFailure) {
             CompletableFuture<Void> called = new CompletableFuture<>();
             Runnable task = Urgent.like(listener, () -> {
                 try {
                     call.accept(listener);
                 } catch (RuntimeException | Error e) {
-                    LISTENER_FAILED.log(what, e);
+                    onFailure.accept(e);
+                } finally {
+                    called.complete(null);
                 }
-                called.complete(null);
             });
             Runnable handOver = () -> events.execute(task);
             loop.follow(latest, (done, failure) -> FullHeap.retry(handOver));
@@ -53,8 +83,9 @@ public final class StateListeners {
     }
 
     /** @param events calls the listeners, one after the other while they do not block */
-    StateListeners(Loop loop, Executor events) {
+    StateListeners(Loop loop, Executor events, LongSupplier clock) {
         this.loop = loop;
+        this.clock = clock;
         this.events = events;
     }
 
@@ -82,15 +113,16 @@ public final class StateListeners {
 
     private static void tell(Listening listening, SessionState state) {
         if (listening.told != state) {
-            listening.call("on " + state, listener -> listener.onStateChanged(state));
-            listening.told = state;
+            listening.callWith(state);
         }
     }
 
     /** Announces that another client has registered a service instance of this session. */
     public void serviceTaken(ServiceInstance instance, long otherSession) {
         for (Listening each : List.copyOf(listeners)) {
-            each.call("when a service was taken", listener -> listener.onServiceTaken(instance, otherSession));
+            each.call(
+                    listener -> listener.onServiceTaken(instance, otherSession),
+                    failure -> LISTENER_FAILED.log("when a service was taken", failure));
         }
     }
 }

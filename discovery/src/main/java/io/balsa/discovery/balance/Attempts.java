@@ -2,11 +2,11 @@ package io.balsa.discovery.balance;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.session.ServiceInstance;
-import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -26,12 +26,12 @@ final class Attempts {
         }
     }
 
-    private final String service;
+    private final LoadBalancer balancer;
     private final ZoneFailures zones;
     private final RetryConfig retry;
     private final BiPredicate<ServiceInstance, Throwable> retried;
     private final Predicate<Throwable> ejecting;
-    private final CircuitBreaker breaker;
+    private final CallBreaker breaker;
     private final long begun;
     private final List<FailedAttempt> earlier = new ArrayList<>();
     private CallRequest request;
@@ -43,32 +43,26 @@ final class Attempts {
             RetryConfig retry,
             BiPredicate<ServiceInstance, Throwable> retried,
             Predicate<Throwable> ejecting,
-            CircuitBreaker breaker) {
-        this.service = balancer.service();
+            CallBreaker breaker) {
+        this.balancer = balancer;
         this.zones = balancer.zoneFailures;
         this.request = request;
         this.retry = retry;
         this.retried = retried;
         this.ejecting = ejecting;
         this.breaker = breaker;
-        if (!breaker.tryAcquirePermission()) {
-            throw new NotAppliedException(
-                    "service '" + service + "' was not called, since too many calls to it failed: the circuit"
-                            + " breaker '" + breaker.getName() + "' is " + breaker.getState()
-                            + ". It lets calls through again by itself; the earlier failures tell why they failed");
-        }
-        begun = breaker.getCurrentTimestamp();
+        begun = breaker.begin();
     }
 
-    /** The request for the next attempt, which avoids the failed instances. */
-    CallRequest request() {
-        return request;
+    /** Chooses the instance for the next attempt. A retry avoids the failed instances. */
+    Call choose() {
+        return earlier.isEmpty() ? breaker.chooseFirst(request) : balancer.choose(request);
     }
 
     void succeeded(Call chosen) {
         chosen.close();
         zones.succeeded(chosen.instance());
-        breaker.onSuccess(breaker.getCurrentTimestamp() - begun, breaker.getTimestampUnit());
+        breaker.succeeded(begun, chosen);
     }
 
     /**
@@ -85,7 +79,7 @@ final class Attempts {
         if (chosen != null) {
             // Closes the call even if the application's rule throws an exception.
             try (chosen) {
-                isOfInstance = !isAbandoned && ejecting.test(failure);
+                isOfInstance = !isAbandoned && applies(() -> ejecting.test(failure));
                 if (isOfInstance) {
                     chosen.failed();
                 } else if (isAbandoned) {
@@ -96,20 +90,20 @@ final class Attempts {
                     isOfInstance ? zones.failed(chosen.instance(), request) : request.afterFailureOf(chosen.instance());
         }
         // If no list of instances came in time, do not wait again.
-        boolean isTried =
-                chosen == null ? failure instanceof NoInstanceException : retried.test(chosen.instance(), failure);
+        boolean isTried = chosen == null
+                ? failure instanceof NoInstanceException
+                : applies(() -> retried.test(chosen.instance(), failure));
         int failures = earlier.size() + 1;
         if (!isAbandoned && failures < retry.maxAttempts() && isTried) {
             earlier.add(new FailedAttempt(describe(chosen, failure), failure));
             return retry.delayNanos(failures, ThreadLocalRandom.current().nextDouble());
         }
-        long lasted = breaker.getCurrentTimestamp() - begun;
         if (isOfInstance) {
-            breaker.onError(lasted, breaker.getTimestampUnit(), failure);
+            breaker.failed(begun, failure);
         } else if (isAbandoned || chosen == null) {
-            breaker.releasePermission();
+            breaker.released();
         } else {
-            breaker.onSuccess(lasted, breaker.getTimestampUnit());
+            breaker.succeeded(begun, chosen);
         }
         if (isOfInstance || !earlier.isEmpty()) {
             tell(wrapped);
@@ -118,9 +112,22 @@ final class Attempts {
         return OVER;
     }
 
+    /**
+     * Asks a rule of the application. If it throws, the call ends with that exception, and must not keep its
+     * permission.
+     */
+    private boolean applies(BooleanSupplier rule) {
+        try {
+            return rule.getAsBoolean();
+        } catch (RuntimeException | Error defect) {
+            breaker.released();
+            throw defect;
+        }
+    }
+
     /** After {@link #failed}: the caller does not wait for the next attempt. */
     void abandoned(Throwable failure) {
-        breaker.releasePermission();
+        breaker.released();
         tell(failure);
     }
 
@@ -129,8 +136,8 @@ final class Attempts {
     }
 
     private String describe(Call chosen, Throwable failure) {
-        String attempt =
-                "attempt " + (earlier.size() + 1) + " of " + retry.maxAttempts() + ", service '" + service + "', ";
+        String attempt = "attempt " + (earlier.size() + 1) + " of " + retry.maxAttempts() + ", service '"
+                + balancer.service() + "', ";
         if (chosen == null) {
             return attempt + "no instance";
         }

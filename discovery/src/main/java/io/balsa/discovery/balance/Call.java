@@ -39,6 +39,10 @@ public final class Call implements AutoCloseable {
         this.instance = member.instance();
     }
 
+    Member member() {
+        return member;
+    }
+
     /** The instance to call. */
     public ServiceInstance instance() {
         return instance;

@@ -6,6 +6,7 @@ import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
@@ -125,6 +126,11 @@ public final class LoadBalancer implements AutoCloseable {
                 return known;
             }
         }
+    }
+
+    /** See {@link Pool#callable}. */
+    List<Member> callable() {
+        return pool.callable();
     }
 
     /** Completes when {@link #choose} no longer waits. */

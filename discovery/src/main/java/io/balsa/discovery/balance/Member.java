@@ -14,6 +14,9 @@ final class Member {
     /** The {@link #place} of a member that gets no calls. */
     static final int NOWHERE = -2;
 
+    /** One failure may be chance, so an instance is {@linkplain #isFailing failing} only after this many in a row. */
+    private static final int FAILURES_OF_FAILING = 2;
+
     private final String id;
     private final long seed;
     private final Pool pool;
@@ -22,6 +25,7 @@ final class Member {
 
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger failuresInARow = new AtomicInteger();
+    private volatile boolean isFailing;
     private volatile ServiceInstance instance;
     private volatile int weight;
     private volatile double capacity;
@@ -115,9 +119,31 @@ final class Member {
         if (failuresInARow.get() != 0) {
             failuresInARow.set(0);
         }
+        if (isFailing) {
+            isFailing = false;
+        }
     }
 
     void failed() {
-        pool.failed(this, failuresInARow.incrementAndGet());
+        int failures = failuresInARow.incrementAndGet();
+        if (failures >= FAILURES_OF_FAILING) {
+            isFailing = true;
+        }
+        pool.failed(this, failures);
+    }
+
+    /** Whether its last calls have failed. Only a response changes that, not the end of an ejection. */
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    /** Restarts the count toward its next ejection. */
+    void resetFailures() {
+        failuresInARow.set(0);
+    }
+
+    /** Ends its ejection, if it is ejected. */
+    void readmit() {
+        pool.readmit(this);
     }
 }

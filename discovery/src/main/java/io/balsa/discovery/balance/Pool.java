@@ -248,6 +248,21 @@ final class Pool {
         }
     }
 
+    synchronized void readmit(Member member) {
+        if (ejections.isOut(member)) {
+            ejections.forget(member);
+            takeBack(member);
+            renew();
+        }
+    }
+
+    /** The members that get calls, and those that would but for their ejection. */
+    synchronized List<Member> callable() {
+        return members.values().stream()
+                .filter(member -> isEligible(member) && (isProtecting || isWell(member)))
+                .toList();
+    }
+
     /** Updates the candidates once for many changes at the same time, for example when thousands of instances start. */
     private void renewSoon() {
         long pause = Math.min(PAUSE_FACTOR * renewalNanos, LONGEST_PAUSE_NANOS);
@@ -290,7 +305,7 @@ final class Pool {
 
     private void takeBack(Member member) {
         // Calls that began before the ejection may have failed meanwhile.
-        member.answered();
+        member.resetFailures();
         LOG.info("service '{}': instance '{}' gets calls again", service, member.id());
     }
 

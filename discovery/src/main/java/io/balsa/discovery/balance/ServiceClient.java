@@ -7,8 +7,6 @@ import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,8 +35,10 @@ import java.util.function.Predicate;
  * {@link CallFailures#isOfInstance}, or the rule given to {@link #ejectingOn}. An answer such as "status 503" is not an
  * exception: throw one that the rules recognize.
  *
- * <p><b>Circuit breaker.</b> If half of the last 100 calls failed in all their attempts, further calls fail at once with
- * {@link NotAppliedException} for 10 s. A single bad instance does not cause that.
+ * <p><b>Circuit breaker.</b> If half of the last 100 calls (at least 20) failed in all their attempts, the breaker
+ * opens. Calls then go only to instances that have not failed twice in a row. If there is none, they fail at once with
+ * {@link NotAppliedException}, except for a round of trial calls every 10 s. The first success closes the breaker. A
+ * slow call is no failure.
  *
  * <p>The last failure is thrown unchanged. Its suppressed exceptions describe the attempts and their instances. Immutable and
  * thread-safe. Clients that were derived from each other share the circuit breaker.
@@ -51,7 +51,7 @@ public final class ServiceClient {
     private final RetryConfig retry;
     private final BiPredicate<ServiceInstance, Throwable> retried;
     private final Predicate<Throwable> ejecting;
-    private final CircuitBreaker breaker;
+    private final CallBreaker breaker;
     private final Timer timer;
 
     private ServiceClient(
@@ -59,13 +59,13 @@ public final class ServiceClient {
             RetryConfig retry,
             BiPredicate<ServiceInstance, Throwable> retried,
             Predicate<Throwable> ejecting,
-            CircuitBreaker breaker,
+            CallBreaker breaker,
             Timer timer) {
         this.balancer = balancer;
         this.retry = Objects.requireNonNull(retry, "retry");
         this.retried = retried;
         this.ejecting = Objects.requireNonNull(ejecting, "ejecting");
-        this.breaker = Objects.requireNonNull(breaker, "breaker");
+        this.breaker = breaker;
         this.timer = timer;
     }
 
@@ -80,19 +80,8 @@ public final class ServiceClient {
                 RetryConfig.defaults(),
                 CallFailures::isNotSentTo,
                 CallFailures::isOfInstance,
-                defaultBreaker(balancer.service()),
+                new OutageBreaker(balancer, timer),
                 timer));
-    }
-
-    private static CircuitBreaker defaultBreaker(String service) {
-        return CircuitBreaker.of(
-                service,
-                CircuitBreakerConfig.custom()
-                        .slidingWindowSize(100)
-                        .minimumNumberOfCalls(20)
-                        .failureRateThreshold(50)
-                        .waitDurationInOpenState(Duration.ofSeconds(10))
-                        .build());
     }
 
     /** The same with another number of attempts and other waits. */
@@ -120,9 +109,13 @@ public final class ServiceClient {
         return new ServiceClient(balancer, retry, retried, failures, breaker, timer);
     }
 
-    /** The same client with the application's circuit breaker, for example one with metrics. It gets one result for each call. */
+    /**
+     * The same client with the application's circuit breaker, for example one with metrics. It gets one result for each
+     * call. Its settings alone decide which calls are rejected, even while an instance is healthy.
+     */
     public ServiceClient withCircuitBreaker(CircuitBreaker newBreaker) {
-        return new ServiceClient(balancer, retry, retried, ejecting, newBreaker, timer);
+        return new ServiceClient(
+                balancer, retry, retried, ejecting, new ApplicationBreaker(balancer, newBreaker), timer);
     }
 
     /** Like {@link #call(CallRequest, InstanceCall)}, without a key. */
@@ -143,7 +136,7 @@ public final class ServiceClient {
         while (true) {
             Call chosen = null;
             try {
-                chosen = balancer.choose(attempts.request());
+                chosen = attempts.choose();
                 T answer = call.to(chosen.instance());
                 attempts.succeeded(chosen);
                 return answer;
@@ -216,7 +209,7 @@ public final class ServiceClient {
                 if (unknown != null) {
                     throw unknown;
                 }
-                chosen = balancer.choose(attempts.request());
+                chosen = attempts.choose();
                 answer = Objects.requireNonNull(call.apply(chosen.instance()), "the call returned null, not a future");
             } catch (Throwable failure) {
                 failed(attempts, chosen, failure, call, result);
@@ -243,7 +236,13 @@ public final class ServiceClient {
             Function<ServiceInstance, ? extends CompletionStage<T>> call,
             CompletableFuture<T> result) {
         Throwable failure = CallFailures.unwrap(wrapped);
-        long pauseNanos = attempts.failed(chosen, failure);
+        long pauseNanos;
+        try {
+            pauseNanos = attempts.failed(chosen, failure);
+        } catch (RuntimeException | Error ofRule) {
+            result.completeExceptionally(ofRule);
+            return;
+        }
         if (pauseNanos == Attempts.OVER) {
             result.completeExceptionally(failure);
             return;

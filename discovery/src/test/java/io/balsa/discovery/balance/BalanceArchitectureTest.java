@@ -18,10 +18,14 @@ class BalanceArchitectureTest {
             .doNotHaveFullyQualifiedName(Attempts.class.getName())
             .and()
             .doNotHaveFullyQualifiedName(ServiceClients.class.getName())
+            .and()
+            .doNotHaveFullyQualifiedName(OutageBreaker.class.getName())
+            .and()
+            .doNotHaveFullyQualifiedName(ApplicationBreaker.class.getName())
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.github.resilience4j..")
             .orShould()
             .dependOnClassesThat()
-            .belongToAnyOf(ServiceClient.class, Attempts.class);
+            .belongToAnyOf(ServiceClient.class, Attempts.class, OutageBreaker.class, ApplicationBreaker.class);
 }

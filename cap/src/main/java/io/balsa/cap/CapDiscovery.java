@@ -78,6 +78,11 @@ public final class CapDiscovery implements ServiceDiscovery {
     }
 
     @Override
+    public CompletableFuture<Void> updateAsync(ServiceInstance instance) {
+        return of(instance.name()).updateAsync(instance);
+    }
+
+    @Override
     public boolean deregister(String service, String id) {
         return of(service).deregister(service, id);
     }

@@ -25,6 +25,8 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>Changes are written at most once a second, even if the health changes more often. Only the latest state counts.
+ * They are {@linkplain ServiceDiscovery#updateAsync updates}, so in Balsa's registry they neither displace a twin nor
+ * undo an operator's removal.
  *
  * <p>Thread-safe. No method but {@link #close} waits for the registry.
  */
@@ -49,6 +51,9 @@ public final class AutoRegistration implements AutoCloseable {
 
     /** The writes that took effect, or may have. Without one, a listed instance belongs to another process. */
     private long writes;
+
+    /** Whether the registry has confirmed a write. Only the first one may displace a twin. */
+    private boolean wasRegistered;
 
     private int failures;
     /** The reason of the last logged failure. */
@@ -117,7 +122,7 @@ public final class AutoRegistration implements AutoCloseable {
             isBusy = true;
             writes++;
             instance = wanted;
-            write = discovery.registerAsync(instance);
+            write = wasRegistered ? discovery.updateAsync(instance) : discovery.registerAsync(instance);
         }
         // Without the lock: if the write is complete already, the application's continuations of registered() run here.
         write.whenComplete((done, failure) -> written(instance, Futures.unwrap(failure)));
@@ -133,6 +138,7 @@ public final class AutoRegistration implements AutoCloseable {
         if (failure == null) {
             synchronized (this) {
                 written = instance;
+                wasRegistered = true;
                 failures = 0;
                 lastReason = "";
             }

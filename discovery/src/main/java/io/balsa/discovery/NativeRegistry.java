@@ -50,6 +50,11 @@ final class NativeRegistry extends DescribedRegistry {
                 .thenAccept(index -> registered.put(new Key(instance.name(), instance.id()), index));
     }
 
+    @Override
+    public CompletableFuture<Void> update(ServiceInstance instance) {
+        return services.updateAsync(instance).thenAccept(isWritten -> {});
+    }
+
     /** Called only by health checks, because the session keeps instances registered. */
     @Override
     public CompletableFuture<Boolean> renew(ServiceInstance instance) {

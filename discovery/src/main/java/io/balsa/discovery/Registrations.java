@@ -76,6 +76,17 @@ final class Registrations {
                 .whenComplete((done, failure) -> registered(kept, instance, failure)));
     }
 
+    CompletableFuture<Void> update(ServiceInstance instance) {
+        return inTurn(new Key(instance.name(), instance.id()), instance, kept -> {
+            CompletableFuture<Void> write = isRegistered(kept) ? backend.update(instance) : backend.register(instance);
+            return write.whenComplete((done, failure) -> registered(kept, instance, failure));
+        });
+    }
+
+    private synchronized boolean isRegistered(Kept kept) {
+        return kept.instance != null;
+    }
+
     private void registered(Kept kept, ServiceInstance instance, Throwable failure) {
         synchronized (this) {
             if (failure != null) {

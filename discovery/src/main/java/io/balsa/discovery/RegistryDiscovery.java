@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** {@link ServiceDiscovery} over any {@link RegistryBackend}. */
@@ -101,7 +102,8 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         }
     }
 
-    private CompletableFuture<Void> registration(ServiceInstance instance) {
+    private CompletableFuture<Void> registration(
+            ServiceInstance instance, Function<ServiceInstance, CompletableFuture<Void>> write) {
         return closedOr(what("register", instance.name(), instance.id()), () -> {
             if (instance.metadata().containsKey(HealthCheckConfig.METADATA_KEY)) {
                 require(Capability.ACTIVE_CHECKS);
@@ -110,7 +112,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
                 throw new InvalidRequestException(
                         what("register", instance.name(), instance.id()) + " was refused: " + problem);
             });
-            return registrations.register(instance);
+            return write.apply(instance);
         });
     }
 
@@ -120,12 +122,17 @@ public final class RegistryDiscovery implements ServiceDiscovery {
 
     @Override
     public void register(ServiceInstance instance) {
-        await(registration(instance), what("register", instance.name(), instance.id()));
+        await(registration(instance, registrations::register), what("register", instance.name(), instance.id()));
     }
 
     @Override
     public CompletableFuture<Void> registerAsync(ServiceInstance instance) {
-        return handOver(registration(instance));
+        return handOver(registration(instance, registrations::register));
+    }
+
+    @Override
+    public CompletableFuture<Void> updateAsync(ServiceInstance instance) {
+        return handOver(registration(instance, registrations::update));
     }
 
     private CompletableFuture<Boolean> deregistration(String service, String id) {

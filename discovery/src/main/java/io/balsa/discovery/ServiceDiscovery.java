@@ -36,6 +36,15 @@ public interface ServiceDiscovery extends AutoCloseable {
     CompletableFuture<Void> registerAsync(ServiceInstance instance);
 
     /**
+     * Changes an instance that this process has registered, or else registers it. In Balsa's own registry, a change
+     * takes nothing from another process that has registered the same id since, and does not bring back an instance
+     * that an operator has removed. In other registries it is the same as {@link #register}.
+     */
+    default CompletableFuture<Void> updateAsync(ServiceInstance instance) {
+        return registerAsync(instance);
+    }
+
+    /**
      * Removes an instance. If this process registered it, and another process has registered it since, it stays.
      *
      * <p>An instance that another process keeps registered may come back with its next heartbeat; in Balsa's own registry it does

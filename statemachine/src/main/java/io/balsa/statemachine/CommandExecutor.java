@@ -46,14 +46,14 @@ final class CommandExecutor {
     /**
      * Executes a command, unless it was executed before.
      *
-     * @return a {@link Result}; a retry gets the result of the first execution
+     * @return a {@link Result}; a retry gets the result of the first execution, with the current service digest
      * @throws NewerFormatException if the command has a format that this version does not know
      */
     byte[] execute(byte[] payload) {
         if (plain.read(payload)) {
             LiveSession session = state.sessions().find(plain.session());
             if (session != null && session.passes(plain.sessionCheck()) && isUnobstructed(payload, session)) {
-                return executePlain(payload, session);
+                return EncodedResults.withServiceDigest(executePlain(payload, session), session);
             }
         }
         return executeParsed(payload);
@@ -124,7 +124,8 @@ final class CommandExecutor {
                 return run(command, payload, null).toByteArray();
             }
             if (!command.hasOpenSession() && !command.hasInNewSession()) {
-                return executeOnce(command, payload, sessionOf(command));
+                LiveSession own = sessionOf(command);
+                return EncodedResults.withServiceDigest(executeOnce(command, payload, own), own);
             }
             LiveSession session = open(command, payload);
             boolean isNew = session.id() == state.clock().index();
@@ -330,7 +331,7 @@ final class CommandExecutor {
                 case RELEASE_LOCK -> release(session, command.getReleaseLock());
                 case CANCEL_ACQUIRE -> state.locks().cancel(session, command.getCancelAcquire());
                 case REGISTER_SERVICE -> state.services().register(session, command.getRegisterService());
-                case DEREGISTER_SERVICE -> state.services().deregister(command.getDeregisterService());
+                case DEREGISTER_SERVICE -> state.services().deregister(session, command.getDeregisterService());
                 case REPORT_CHECK -> state.services().reportCheck(command.getReportCheck());
                 case PUT -> state.keyValues().put(command.getPut(), session);
                 case DELETE -> state.keyValues().delete(command.getDelete());

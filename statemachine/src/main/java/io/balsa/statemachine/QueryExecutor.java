@@ -336,6 +336,8 @@ final class QueryExecutor {
         }
         if (isKnown) {
             answer.setHasChanges(true).setUnknownFields(StoredEvent.asField(ServiceList.CHANGES_FIELD_NUMBER, changes));
+            answer.setWasRemovedByOperator(
+                    !query.getOnlyId().isEmpty() && changes.stream().anyMatch(StoredEvent::isByOperator));
         } else {
             answer.clearServices().setIsOutdated(true);
         }

@@ -42,6 +42,14 @@ public interface RegistryBackend extends AutoCloseable {
     CompletableFuture<Void> register(ServiceInstance instance);
 
     /**
+     * Changes an instance that this process registered. If the registry can tell that another process has it now, the
+     * change may wait.
+     */
+    default CompletableFuture<Void> update(ServiceInstance instance) {
+        return register(instance);
+    }
+
+    /**
      * Sends a heartbeat for an instance.
      *
      * @param instance as last registered

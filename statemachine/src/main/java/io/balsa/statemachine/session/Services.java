@@ -11,7 +11,8 @@ public interface Services {
 
     /**
      * Registers an instance until this session ends. It replaces an earlier registration, also one of another session.
-     * That one returns within seconds after this one has ended, if its session still lives.
+     * That one returns within seconds after this one has ended, if its session still lives, and unless an operator has
+     * deregistered the instance.
      *
      * @return the log index of the registration
      * @throws InvalidRequestException if the address is empty, or the metadata has an invalid health check
@@ -22,6 +23,18 @@ public interface Services {
 
     /** Like {@link #register}. */
     CompletableFuture<Long> registerAsync(ServiceInstance instance);
+
+    /**
+     * Changes an instance that this session has registered. Unlike {@link #register}, it takes nothing from another
+     * session that has registered the same instance since: the change is kept, and written when the registration
+     * returns. It has no effect once this session has learned that the instance was deregistered. The index that {@code
+     * register} returned stays valid for {@link #deregister(String, String, long)}.
+     *
+     * @return whether the cluster has the change now
+     */
+    default CompletableFuture<Boolean> updateAsync(ServiceInstance instance) {
+        return registerAsync(instance).thenApply(index -> true);
+    }
 
     /**
      * Reports the status of a registered instance, with at most one write in each interval.

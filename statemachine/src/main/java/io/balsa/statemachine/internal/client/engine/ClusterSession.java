@@ -53,6 +53,7 @@ public final class ClusterSession {
     private final CommandWindow window;
     private final Dependents dependents;
     private final DenialWarning keepAliveDenial = new DenialWarning(LOG);
+    private final OwnedServices services = new OwnedServices();
     private long aliveIndex;
     private long lastLargeResult;
     /** The highest acknowledgement in a keep-alive or an applied command. A command that is only sent may be rejected with its acknowledgement. */
@@ -116,6 +117,10 @@ public final class ClusterSession {
 
     public SessionLiveness liveness() {
         return liveness;
+    }
+
+    public OwnedServices services() {
+        return services;
     }
 
     CommandWindow window() {
@@ -182,7 +187,7 @@ public final class ClusterSession {
     void responded(long sequence, long acknowledged, ClientResponse.Applied applied, Result result, long sentNanos) {
         sentAcknowledgement = Math.max(sentAcknowledgement, acknowledged);
         if (!result.hasError()) {
-            renewed(applied.index(), sentNanos);
+            renewed(applied.index(), result, sentNanos);
         } else if (result.getError().getCode() == Error.Code.SESSION_EXPIRED) {
             expiredAtCluster(result.getError());
         }
@@ -196,9 +201,12 @@ public final class ClusterSession {
         }
     }
 
-    private void renewed(long index, long sentNanos) {
+    private void renewed(long index, Result result, long sentNanos) {
         liveness.confirmed(sentNanos);
         aliveIndex = Math.max(aliveIndex, index);
+        if (!result.hasError()) {
+            services.reported(result.getServiceDigest(), index);
+        }
     }
 
     private void acknowledge() {
@@ -255,7 +263,7 @@ public final class ClusterSession {
         // Later commands acknowledge its number without waiting for it. The cluster renews the session before it looks
         // at the number.
         if (!result.hasError() || error == Error.Code.ALREADY_ACKNOWLEDGED) {
-            renewed(applied.index(), sentNanos);
+            renewed(applied.index(), result, sentNanos);
         } else if (error == Error.Code.SESSION_EXPIRED) {
             expiredAtCluster(result.getError());
         }

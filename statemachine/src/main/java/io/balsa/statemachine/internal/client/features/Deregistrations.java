@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>The cluster keeps the latest events of services. If they reach back to the registration, they tell it. If not, they still have the end of
  * the session, which ended all instances that it had: an instance without such an event was removed earlier. In doubt, the instance comes back,
  * for example if the server has an older version and does not tell events.
+ *
+ * <p>An operator removes an ID, whichever process has it. So that also ends a registration which a twin has displaced.
  */
 public final class Deregistrations {
     private final Engine engine;
@@ -49,6 +51,14 @@ public final class Deregistrations {
                 .thenApply(since -> since.getIsOutdated() ? inDoubt : hasEnded(since, registrationIndex));
     }
 
+    /**
+     * Whether an operator has removed the instance after an index, even if a twin had it. False if the server can't
+     * tell.
+     */
+    CompletableFuture<Boolean> isRemovedByOperator(ServiceInstance instance, long sinceIndex) {
+        return changes(instance, sinceIndex).thenApply(ServiceList::getWasRemovedByOperator);
+    }
+
     /** The present registration of the instance, if any, and the index of that state. */
     CompletableFuture<ServiceList> lookUp(ServiceInstance instance) {
         return changes(instance, 0);
@@ -68,9 +78,10 @@ public final class Deregistrations {
     }
 
     private static boolean hasEnded(ServiceList list, long registrationIndex) {
-        return list.getChangesList().stream()
-                .anyMatch(change -> change.getKind() == ServiceEvent.Kind.DEREGISTERED
-                        && change.getService().getRegistrationIndex() == registrationIndex);
+        return list.getWasRemovedByOperator()
+                || list.getChangesList().stream()
+                        .anyMatch(change -> change.getKind() == ServiceEvent.Kind.DEREGISTERED
+                                && change.getService().getRegistrationIndex() == registrationIndex);
     }
 
     /** An older server may give the second answer. It lists no instance either, and does not say that it has looked for changes. */

@@ -2,11 +2,9 @@ package io.balsa.statemachine.internal.client.features;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.port.Backoff;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,21 +41,14 @@ final class HealthUpdates {
                     what + ": the instance is not registered again yet; this client tries again later"));
         }
         LastingRegistrations.Attempt attempt = registrations.begin(instance);
-        return SessionServices.follow(
-                attempt,
-                ServiceClaim.claim(
-                                instance,
-                                () -> Set.of(engine.id()),
-                                engine.commands()::submit,
-                                name -> SessionServices.list(engine, name, ReadConsistency.LINEARIZABLE))
-                        .thenApply(claim -> {
-                            if (claim.isTaken()) {
-                                replaced(index);
-                                throw new NotAppliedException(what + ": session " + claim.takenBy()
-                                        + " has registered the instance meanwhile");
-                            }
-                            return claim.registrationIndex();
-                        }));
+        return SessionServices.follow(attempt, registrations.claim(instance).thenApply(claim -> {
+            if (claim.isTaken()) {
+                replaced(index);
+                throw new NotAppliedException(
+                        what + ": session " + claim.takenBy() + " has registered the instance meanwhile");
+            }
+            return claim.registrationIndex();
+        }));
     }
 
     private boolean isPausing(long index) {

@@ -10,25 +10,25 @@ import io.balsa.statemachine.internal.client.engine.Operation;
 import io.balsa.statemachine.internal.client.engine.Retry;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.internal.operation.ServiceDigest;
 import io.balsa.statemachine.internal.proto.RegisterService;
+import io.balsa.statemachine.internal.proto.ServiceList;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.SessionExpiredException;
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * The service instances that an application has registered. After a lost session they are registered again in the next one.
  * An instance that another client has registered stays with that client, and is registered again once that client gives
  * it up or its session ends. An instance that another client has deregistered stays removed until the application
- * registers it again. Owned by the loop.
+ * registers it again. {@link RegistrationChecks} decides when to look for such changes. Owned by the loop.
  */
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -45,7 +45,7 @@ public final class LastingRegistrations {
      * One registration, from its first call until it is deregistered. Another registration of the same instance updates it.
      * A registration after a deregistration is a new object, so that a late answer can't restore the old one.
      */
-    private static final class Entry {
+    private final class Entry implements RegistrationChecks.Subject {
         private final Key key;
         private int underWay;
         /** Completed when none of its registrations is in flight. */
@@ -60,11 +60,44 @@ public final class LastingRegistrations {
         /** The index that the application got. The index at the cluster changes with each session. */
         private long toldIndex;
 
-        /** The index of the latest state in which a lookup found it in this client's session. */
+        /** The index of the latest state in which a check found it in this client's session. */
         private long presentIndex;
+
+        /** The index from which an operator's removal of its twin counts; 0 unless it waits for a twin. */
+        private long takenIndex;
 
         Entry(Key key) {
             this.key = key;
+        }
+
+        /** Whether a twin has the instance, and this client restores it once that is gone. */
+        boolean isWaiting() {
+            return isMissing && takenIndex > 0;
+        }
+
+        @Override
+        public long digest() {
+            return ServiceDigest.of(key.name(), key.id());
+        }
+
+        @Override
+        public boolean isHeld() {
+            return confirmed != null && !isMissing;
+        }
+
+        @Override
+        public long presentIndex() {
+            return presentIndex;
+        }
+
+        @Override
+        public void presentAt(long index) {
+            presentIndex = Math.max(presentIndex, index);
+        }
+
+        @Override
+        public CompletableFuture<?> check(ClusterSession session) {
+            return isSettled(this) ? new Lookup(session, this).begin() : CompletableFuture.completedFuture(null);
         }
     }
 
@@ -75,28 +108,18 @@ public final class LastingRegistrations {
     /** While another client has the instance. */
     private static final Backoff RETRIES_WHILE_TAKEN = Backoff.ofMillis(500, 5_000);
 
-    /** The cluster does not tell a session that it has lost an instance, so each is looked up once in this time. */
-    private static final long LOOKUP_ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /** Bounds the load of a client with many instances, whose rounds take longer. */
-    private static final long MIN_LOOKUP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     private final Engine engine;
     private final Loop loop;
     private final Deregistrations deregistrations;
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
-
-    /** The instances that the present round has not looked up yet. */
-    private final ArrayDeque<Entry> round = new ArrayDeque<>();
-
-    private CompletableFuture<?> lookup = CompletableFuture.completedFuture(null);
-    private boolean isLookupScheduled;
+    private final RegistrationChecks checks;
 
     /** Begins without registrations. */
     public LastingRegistrations(Engine engine) {
         this.engine = engine;
         this.loop = engine.loop();
         this.deregistrations = new Deregistrations(engine);
+        this.checks = new RegistrationChecks(engine, entries.values());
     }
 
     /** A registration that is under way. */
@@ -111,13 +134,11 @@ public final class LastingRegistrations {
     /** Begins to register or update an instance. */
     Attempt begin(ServiceInstance instance) {
         Entry entry = entries.computeIfAbsent(Key.of(instance), Entry::new);
-        if (entry.underWay++ == 0) {
-            entry.settled = new CompletableFuture<>();
-        }
-        entry.begun++;
+        begin(entry);
         return new Attempt() {
             @Override
             public void confirmed(long index) {
+                entry.toldIndex = index > entry.confirmedIndex ? index : entry.toldIndex;
                 ended(entry, instance, index);
             }
 
@@ -128,19 +149,58 @@ public final class LastingRegistrations {
         };
     }
 
+    private static void begin(Entry entry) {
+        if (entry.underWay++ == 0) {
+            entry.settled = new CompletableFuture<>();
+        }
+        entry.begun++;
+    }
+
+    /** See {@link io.balsa.statemachine.session.Services#updateAsync}. */
+    CompletableFuture<Boolean> update(ServiceInstance instance) {
+        Entry entry = entries.get(Key.of(instance));
+        if (entry == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        if (entry.isWaiting() && entry.underWay == 0) {
+            entry.confirmed = instance;
+            return CompletableFuture.completedFuture(false);
+        }
+        begin(entry);
+        int begun = entry.begun;
+        return claim(instance)
+                .whenComplete((claim, failure) -> {
+                    if (failure == null && claim.isTaken() && entry.confirmed != null && entry.begun == begun) {
+                        entry.confirmed = instance;
+                    }
+                    ended(entry, instance, failure == null ? claim.registrationIndex() : 0);
+                })
+                .thenApply(claim -> !claim.isTaken());
+    }
+
+    /** Writes an instance in whichever session is open, unless another client has it. */
+    CompletableFuture<ServiceClaim> claim(ServiceInstance instance) {
+        return ServiceClaim.claim(
+                instance,
+                () -> Set.of(engine.id()),
+                engine.commands()::submit,
+                name -> SessionServices.list(engine, name, ReadConsistency.LINEARIZABLE));
+    }
+
+    /** @param index of the registration; 0 if there was none */
     private void ended(Entry entry, ServiceInstance instance, long index) {
         entry.underWay--;
         // Answers may arrive in another order: the later log entry counts.
         if (index > entry.confirmedIndex) {
             entry.confirmed = instance;
             entry.confirmedIndex = index;
-            entry.toldIndex = index;
             entry.isMissing = false;
-            scheduleLookup();
+            entry.takenIndex = 0;
         }
         if (entry.confirmed == null && entry.underWay == 0) {
             entries.remove(entry.key, entry);
         }
+        checks.changed();
         if (entry.underWay == 0) {
             entry.settled.complete(null);
         }
@@ -166,6 +226,7 @@ public final class LastingRegistrations {
     /** Forgets an instance before it is deregistered, so that it is not registered again, even if the deregistration fails. */
     void remove(String name, String id) {
         entries.remove(new Key(name, id));
+        checks.changed();
     }
 
     /**
@@ -179,7 +240,7 @@ public final class LastingRegistrations {
         if (entry == null || entry.confirmed == null || entry.toldIndex != toldIndex) {
             return () -> toldIndex;
         }
-        entries.remove(entry.key);
+        forget(entry);
         return () -> entry.confirmedIndex;
     }
 
@@ -191,6 +252,7 @@ public final class LastingRegistrations {
      * @return completed when the cluster has answered once for each instance; exceptionally if the session ends before
      */
     public CompletableFuture<?> restore(ClusterSession session, Set<Long> earlier) {
+        checks.follow(session);
         Set<Long> ownSessions = new TreeSet<>(earlier);
         ownSessions.add(session.id());
         List<Restoration> restorations = missing().stream()
@@ -209,39 +271,25 @@ public final class LastingRegistrations {
             entry.isMissing = true;
             // A cluster that was set up again has other indexes.
             entry.presentIndex = 0;
+            if (engine.sessions().present().aliveIndex() == 0) {
+                entry.takenIndex = 0;
+            }
         }
         return missing;
     }
 
-    private void scheduleLookup() {
-        if (!isLookupScheduled && !entries.isEmpty() && !engine.isClosed()) {
-            isLookupScheduled = true;
-            loop.schedule(Math.max(MIN_LOOKUP_INTERVAL_NANOS, LOOKUP_ROUND_NANOS / entries.size()), () -> {
-                isLookupScheduled = false;
-                scheduleLookup();
-                lookUpNext();
-            });
-        }
-    }
-
-    /** Looks up the next instance of the round, unless the last lookup is in flight. */
-    private void lookUpNext() {
-        ClusterSession session = engine.sessions().present();
-        if (!lookup.isDone() || session.isOver()) {
-            return;
-        }
-        if (round.isEmpty()) {
-            round.addAll(entries.values());
-        }
-        Entry entry = round.poll();
-        if (entry != null && isSettled(entry)) {
-            lookup = new Lookup(session, entry).begin();
-        }
+    private void forget(Entry entry) {
+        entries.remove(entry.key, entry);
+        checks.changed();
     }
 
     /** Whether the present session should have the instance, and nothing in flight may change that. */
     private boolean isSettled(Entry entry) {
-        return entries.get(entry.key) == entry && entry.confirmed != null && entry.underWay == 0 && !entry.isMissing;
+        return entries.get(entry.key) == entry && entry.isHeld() && entry.underWay == 0;
+    }
+
+    private static boolean isOwnedBy(ServiceList found, long session) {
+        return found.getServicesList().stream().anyMatch(service -> service.getSession() == session);
     }
 
     /** Forgets the registration. One that the application has begun meanwhile counts. */
@@ -253,7 +301,7 @@ public final class LastingRegistrations {
         entry.confirmed = null;
         entry.isMissing = false;
         if (entry.underWay == 0) {
-            entries.remove(entry.key, entry);
+            forget(entry);
         }
     }
 
@@ -271,11 +319,10 @@ public final class LastingRegistrations {
             this.index = entry.confirmedIndex;
         }
 
-        /** After a failure, the next round tries again. */
         CompletableFuture<?> begin() {
             return loop.adopt(deregistrations.lookUp(instance)).thenCompose(found -> {
-                if (found.getServicesList().stream().anyMatch(service -> service.getSession() == session.id())) {
-                    entry.presentIndex = found.getIndex();
+                if (isOwnedBy(found, session.id())) {
+                    entry.presentAt(found.getIndex());
                     return CompletableFuture.completedFuture(null);
                 }
                 long since = Math.max(index, entry.presentIndex);
@@ -326,6 +373,10 @@ public final class LastingRegistrations {
             Entry entry = entries.get(key);
             ServiceInstance instance = entry == null ? null : entry.confirmed;
             long index = entry == null ? NOT_REGISTERED : entry.confirmedIndex;
+            if (instance != null && entry.isWaiting()) {
+                attemptUnlessRemoved(entry, instance);
+                return;
+            }
             if (instance == null || index == NOT_REGISTERED) {
                 attempt();
                 return;
@@ -355,6 +406,7 @@ public final class LastingRegistrations {
                 return;
             }
             ServiceInstance wanted = instance;
+            long seenIndex = engine.lastSeenIndex();
             loop.follow(
                     ServiceClaim.claim(
                             wanted,
@@ -364,9 +416,9 @@ public final class LastingRegistrations {
                     (claim, failure) -> {
                         Throwable cause = Failures.unwrap(failure);
                         if (failure == null && claim.isTaken()) {
-                            taken(entry, wanted, claim.takenBy());
+                            taken(entry, wanted, claim.takenBy(), seenIndex);
                         } else if (failure == null) {
-                            registered(entry, begun, claim.registrationIndex());
+                            registered(entry, wanted, begun, claim.registrationIndex());
                         } else if (cause instanceof SessionExpiredException || session.isOver()) {
                             answered.completeExceptionally(cause);
                         } else {
@@ -375,9 +427,10 @@ public final class LastingRegistrations {
                     });
         }
 
-        private void taken(Entry entry, ServiceInstance instance, long by) {
+        private void taken(Entry entry, ServiceInstance instance, long by, long seenIndex) {
             boolean isMissing = entry.isMissing;
             if (isMissing) {
+                entry.takenIndex = seenIndex;
                 entry.confirmedIndex = NOT_REGISTERED;
             }
             if (isMissing && by != takenBy) {
@@ -405,24 +458,43 @@ public final class LastingRegistrations {
                     return;
                 }
                 loop.follow(deregistrations.lookUp(instance), (found, failure) -> {
-                    if (failure == null
-                            && found.getServicesList().stream().anyMatch(service -> service.getSession() == by)) {
+                    if (failure == null && isOwnedBy(found, by)) {
+                        entry.takenIndex = found.getIndex();
                         awaitRelease(instance, by);
                     } else {
-                        attempt();
+                        attemptUnlessRemoved(entry, instance);
                     }
                 });
             });
         }
 
-        private void registered(Entry entry, int begun, long index) {
+        /** The twin may be gone because an operator has removed the instance. In doubt, the instance comes back. */
+        private void attemptUnlessRemoved(Entry entry, ServiceInstance instance) {
+            loop.follow(deregistrations.isRemovedByOperator(instance, entry.takenIndex), (isRemoved, failure) -> {
+                if (failure != null && answered.isDone() && entry.isMissing && !session.isOver()) {
+                    awaitRelease(instance, takenBy);
+                    return;
+                }
+                if (failure == null && isRemoved && entry.isWaiting()) {
+                    removed(entry);
+                }
+                attempt();
+            });
+        }
+
+        private void registered(Entry entry, ServiceInstance written, int begun, long index) {
             Entry present = entries.get(key);
             boolean isWanted = present != null;
-            hasCrossed = answered.isDone() && isWanted && (present != entry || entry.begun != begun);
-            if (!hasCrossed) {
+            boolean isUpdated = entry.isWaiting() && !written.equals(entry.confirmed);
+            hasCrossed = isWanted && (isUpdated || (answered.isDone() && (present != entry || entry.begun != begun)));
+            entry.takenIndex = 0;
+            if (!hasCrossed || isUpdated) {
                 // Not the larger index: a cluster that was set up again begins with small indexes.
                 entry.confirmedIndex = index;
+            }
+            if (!hasCrossed) {
                 entry.isMissing = false;
+                checks.changed();
             }
             if (hasCrossed) {
                 again(RETRIES);
@@ -447,6 +519,7 @@ public final class LastingRegistrations {
             if (entry.isMissing) {
                 entry.confirmedIndex = NOT_REGISTERED;
             }
+            entry.takenIndex = 0;
             if (!isFinal) {
                 again(RETRIES);
             }

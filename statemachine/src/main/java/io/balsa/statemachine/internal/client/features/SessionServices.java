@@ -65,6 +65,17 @@ public final class SessionServices implements Services {
                 })));
     }
 
+    @Override
+    public CompletableFuture<Boolean> updateAsync(ServiceInstance instance) {
+        // It is checked here, since it may be sent much later.
+        Optional<RequestException> rejection = InstanceAdmission.rejection(engine, instance)
+                .or(() -> LastingRegistrations.operation(instance).refusal());
+        return engine.deliver(
+                rejection.isPresent()
+                        ? CompletableFuture.failedFuture(rejection.get())
+                        : engine.call(() -> registrations.update(instance)));
+    }
+
     /** Reports the outcome of a registration to its attempt. */
     static CompletableFuture<Long> follow(LastingRegistrations.Attempt attempt, CompletableFuture<Long> registration) {
         return registration.whenComplete((index, failure) -> {

@@ -63,7 +63,12 @@ public final class EventHistory {
 
     /** Adds an event with the highest index so far, and drops the oldest events beyond the limits. */
     public void add(ServiceEvent event) {
-        StoredEvent stored = StoredEvent.of(event);
+        add(event, false);
+    }
+
+    /** @param isByOperator see {@link StoredEvent} */
+    void add(ServiceEvent event, boolean isByOperator) {
+        StoredEvent stored = StoredEvent.of(event, isByOperator);
         turnover += 1.0 / limits.of(StateLimit.EVENTS)
                 + (double) stored.encoded().size() / limits.of(StateLimit.EVENT_BYTES);
         if (event.getIndex() <= droppedThrough) {

@@ -188,7 +188,8 @@ public final class ServiceRegistry {
         checks.name("the instance's id", command.getId());
     }
 
-    public Result deregister(DeregisterService command) throws Refused {
+    /** Removes an instance, whichever session has it. {@code session} is that of the command, or null. */
+    public Result deregister(LiveSession session, DeregisterService command) throws Refused {
         check(command);
         ServiceKey key = new ServiceKey(command.getName(), command.getId());
         RegisteredService registered = services.get(key);
@@ -198,7 +199,9 @@ public final class ServiceRegistry {
             return Results.deregistered(false);
         }
         remove(key, registered);
-        tell(ServiceEvent.Kind.DEREGISTERED, registered);
+        // Its owner names the registration, since it may have another session by now.
+        boolean isByOperator = wanted == 0 && (session == null || session.id() != registered.getSession());
+        tell(ServiceEvent.Kind.DEREGISTERED, registered, isByOperator);
         return Results.deregistered(true);
     }
 
@@ -249,11 +252,16 @@ public final class ServiceRegistry {
     }
 
     private void tell(ServiceEvent.Kind kind, RegisteredService registered) {
-        history.add(ServiceEvent.newBuilder()
+        tell(kind, registered, false);
+    }
+
+    private void tell(ServiceEvent.Kind kind, RegisteredService registered, boolean isByOperator) {
+        ServiceEvent event = ServiceEvent.newBuilder()
                 .setIndex(clock.index())
                 .setKind(kind)
                 .setService(registered)
-                .build());
+                .build();
+        history.add(event, isByOperator);
         parkedReads.wake(new ParkedReads.ServiceTopic(registered.getInstance().getName()));
         parkedReads.wake(ParkedReads.ServiceTopic.ALL);
     }

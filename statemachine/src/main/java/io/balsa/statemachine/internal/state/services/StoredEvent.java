@@ -17,13 +17,16 @@ import java.util.List;
  *
  * @param name of the service
  * @param id of the instance
+ * @param isByOperator whether someone other than the instance's owner has deregistered it. Snapshots lack this, so
+ *     no command may depend on it
  * @param encoded the {@link ServiceEvent}
  */
-public record StoredEvent(long index, String name, String id, boolean isFailingCheck, ByteString encoded) {
+public record StoredEvent(
+        long index, String name, String id, boolean isFailingCheck, boolean isByOperator, ByteString encoded) {
     /** The heap of an event, with a page of its own, without its names and its encoded bytes. */
     private static final int EVENT_HEAP_BYTES = 220;
 
-    static StoredEvent of(ServiceEvent event) {
+    static StoredEvent of(ServiceEvent event, boolean isByOperator) {
         byte[] bytes = new byte[event.getSerializedSize()];
         CodedOutputStream output = CodedOutputStream.newInstance(bytes);
         // Metadata are maps, and snapshots must have the same bytes on every server.
@@ -39,6 +42,7 @@ public record StoredEvent(long index, String name, String id, boolean isFailingC
                 instance.getName(),
                 instance.getId(),
                 event.getService().getIsFailingCheck(),
+                isByOperator,
                 UnsafeByteOperations.unsafeWrap(bytes));
     }
 

@@ -2,9 +2,12 @@ package io.balsa.statemachine.internal.state.sessions;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import io.balsa.statemachine.internal.operation.ServiceDigest;
 import io.balsa.statemachine.internal.proto.LockGranted;
 import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.proto.Written;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /** Encodes the most frequent {@link Results} to the bytes that Protobuf would give, without building their messages. */
 public final class EncodedResults {
@@ -35,6 +38,19 @@ public final class EncodedResults {
         position = writeField(bytes, position, LockGranted.COUNT_FIELD_NUMBER, holding.count());
         writeField(bytes, position, LockGranted.DEADLINE_MILLIS_FIELD_NUMBER, holding.deadlineMillis());
         return bytes;
+    }
+
+    /** The response to a command of a session: its result, and the digest of the session's instances if it has any. */
+    public static byte[] withServiceDigest(byte[] result, LiveSession session) {
+        if (session.serviceDigest() == ServiceDigest.NONE) {
+            return result;
+        }
+        return ByteBuffer.allocate(1 + Long.BYTES + result.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put((byte) (Result.SERVICE_DIGEST_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64))
+                .putLong(session.serviceDigest())
+                .put(result)
+                .array();
     }
 
     private static byte[] outcome(int field, int length) {

@@ -3,6 +3,7 @@ package io.balsa.statemachine.internal.state.sessions;
 import com.google.protobuf.ByteString;
 import io.balsa.raft.internal.state.sessions.ByteBudget;
 import io.balsa.raft.internal.state.sessions.DuplicateTable;
+import io.balsa.statemachine.internal.operation.ServiceDigest;
 import io.balsa.statemachine.internal.operation.SessionCheck;
 import io.balsa.statemachine.internal.state.collections.Chain;
 import io.balsa.statemachine.internal.state.time.Expiring;
@@ -37,6 +38,9 @@ public final class LiveSession extends Expiring {
     private NavigableSet<EndingValue> values;
     private NavigableSet<ServiceKey> services;
     private NavigableSet<Arrival> arrivals;
+
+    /** The {@link ServiceDigest} of {@link #services}. */
+    private long serviceDigest;
 
     private boolean lingers;
 
@@ -131,6 +135,7 @@ public final class LiveSession extends Expiring {
 
     public void add(ServiceKey service) {
         services = with(services, service, Comparator.naturalOrder());
+        serviceDigest += ServiceDigest.of(service.name(), service.id());
     }
 
     public void add(Arrival arrival) {
@@ -143,6 +148,7 @@ public final class LiveSession extends Expiring {
 
     public void remove(ServiceKey service) {
         services = without(services, service);
+        serviceDigest -= ServiceDigest.of(service.name(), service.id());
     }
 
     public void remove(Arrival arrival) {
@@ -174,6 +180,10 @@ public final class LiveSession extends Expiring {
     /** By name and id; for reading only. */
     public NavigableSet<ServiceKey> services() {
         return services == null ? Collections.emptyNavigableSet() : services;
+    }
+
+    long serviceDigest() {
+        return serviceDigest;
     }
 
     /** By barrier and holder; for reading only. */

@@ -241,7 +241,7 @@ final class TransactionActions {
             case ACQUIRE_LOCK -> done(locks.acquireChecked(session, action.getAcquireLock()));
             case RELEASE_LOCK -> done(locks.release(session, action.getReleaseLock()));
             case REGISTER_SERVICE -> done(services.register(session, action.getRegisterService()));
-            case DEREGISTER_SERVICE -> done(services.deregister(action.getDeregisterService()));
+            case DEREGISTER_SERVICE -> done(services.deregister(session, action.getDeregisterService()));
             case GET_KEY ->
                 ActionResult.newBuilder()
                         .setKeyState(keyQueries.stateOf(

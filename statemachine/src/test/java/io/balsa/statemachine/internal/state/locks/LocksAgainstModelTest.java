@@ -59,7 +59,9 @@ class LocksAgainstModelTest {
                                 command.get().getSession(), command.get().getSequence())));
         command.filter(known -> known.getVersion() != 0)
                 .ifPresent(known -> model.isAlive(known.getSession(), entry.timeMillis()));
-        assertThat(result).as("%s", entry).isEqualTo(model.apply(entry, command.filter(known -> isNew), result));
+        // The model has no services.
+        Result own = result.toBuilder().clearServiceDigest().build();
+        assertThat(own).as("%s", entry).isEqualTo(model.apply(entry, command.filter(known -> isNew), own));
     }
 
     private static Optional<Command> commandIn(LogEntry entry) {

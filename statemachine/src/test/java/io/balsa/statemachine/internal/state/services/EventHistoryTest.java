@@ -27,7 +27,7 @@ class EventHistoryTest {
                 .setService(RegisteredService.newBuilder().setCheckReason("x".repeat(bytes)))
                 .build();
         history.add(event);
-        return StoredEvent.of(event);
+        return StoredEvent.of(event, false);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.statemachine.TestReplica;
 import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.operation.ServiceDigest;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.Error;
@@ -23,6 +24,9 @@ import io.balsa.statemachine.internal.proto.WatchServices;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +58,34 @@ class ServiceRegistryTest {
         assertThat(registered.getSession()).isEqualTo(alice.id());
         assertThat(registered.getRegistrationIndex()).isEqualTo(index).isEqualTo(replica.lastIndex());
         assertThat(replica.services("shop").getServiceList().getIndex()).isEqualTo(replica.lastIndex());
+    }
+
+    @Test
+    void eachResponseHasTheCurrentDigestOfItsSession() {
+        assertThat(alice.keepsAlive().getServiceDigest()).isEqualTo(ServiceDigest.NONE);
+        alice.registers("shop", "a", "10.0.0.1");
+        long both = alice.registers("shop", "b", "10.0.0.1").getServiceDigest();
+        assertThat(both).isEqualTo(ServiceDigest.of("shop", "a") + ServiceDigest.of("shop", "b"));
+        assertThat(alice.on(replica.restored()).keepsAlive().getServiceDigest()).isEqualTo(both);
+        assertThat(alice.puts("key", "value").getServiceDigest()).isEqualTo(both);
+
+        bob.registers("shop", "a", "10.0.0.2");
+        assertThat(alice.retries().getServiceDigest()).isEqualTo(ServiceDigest.of("shop", "b"));
+        bob.deregisters("shop", "b");
+        assertThat(alice.keepsAlive().getServiceDigest()).isEqualTo(ServiceDigest.NONE);
+    }
+
+    /** Servers of all versions must have the same state, and clients of all versions the same digest. */
+    @Test
+    void theDigestIsFixedAndIsNotStored() {
+        assertThat(ServiceDigest.of("shop", "a")).isEqualTo(7075680647731878059L);
+        alice.registers("shop", "a", "10.0.0.1");
+        byte[] digest = ByteBuffer.allocate(Long.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(ServiceDigest.of("shop", "a"))
+                .array();
+        assertThat(HexFormat.of().formatHex(replica.snapshot()))
+                .doesNotContain(HexFormat.of().formatHex(digest));
     }
 
     @Test

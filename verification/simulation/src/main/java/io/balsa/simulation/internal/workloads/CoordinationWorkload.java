@@ -271,7 +271,9 @@ public final class CoordinationWorkload implements Workload {
             if (error == Error.Code.TOO_MANY_OUTSTANDING || error == Error.Code.OUT_OF_ORDER) {
                 return; // The state machine does not remember it, so it may be executed again when it is repeated.
             }
-            byte[] before = results.putIfAbsent(id, result);
+            // The digest describes the session when it responds, and is no part of the command's result.
+            byte[] stored = answer.toBuilder().clearServiceDigest().build().toByteArray();
+            byte[] before = results.putIfAbsent(id, stored);
             if (before == null) {
                 order.executed(entry, command, answer);
                 keys.executed(entry, command, answer);
@@ -281,7 +283,7 @@ public final class CoordinationWorkload implements Workload {
             barriers.endSessions(sessions::lasts);
             context.require(
                     before == null
-                            || Arrays.equals(before, result)
+                            || Arrays.equals(before, stored)
                             || error == Error.Code.SESSION_EXPIRED
                             || error == Error.Code.ALREADY_ACKNOWLEDGED,
                     "one-effect",

@@ -150,6 +150,10 @@ final class BackendLease implements LockLease {
                 : Optional.empty();
     }
 
+    boolean hasSomePermits() {
+        return backend instanceof NativeBackend cluster && cluster.grant() == NativeBackend.Grant.SOME_PERMITS;
+    }
+
     /** Makes this lease part of a scope. */
     synchronized void joinScope(LockScope owner) {
         if (state == State.HELD) {

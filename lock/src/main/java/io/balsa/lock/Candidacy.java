@@ -2,6 +2,7 @@ package io.balsa.lock;
 
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Campaigns in one election. It has its own locks and threads, so its leadership can outlive other campaigns of this process.
@@ -30,6 +32,7 @@ final class Candidacy implements AutoCloseable {
     private final Session session;
     private final String election;
     private final Duration ttl;
+    private final NativeBackend backend;
     private final LeaseTimer timer;
     private final LeasingLock locks;
     private volatile boolean closed;
@@ -39,14 +42,20 @@ final class Candidacy implements AutoCloseable {
         this.session = session;
         this.election = election;
         this.ttl = ttl;
-        NativeBackend backend = new NativeBackend(session, true, (key, duration) -> LockRequest.exclusive(key, duration)
-                .showing(candidate));
+        this.backend = new NativeBackend(
+                session, NativeBackend.Grant.EXCLUSIVE, (key, duration) -> LockRequest.exclusive(key, duration)
+                        .showing(candidate));
         this.timer = givenTimer.orElseGet(() -> LeaseThreads.of(backend));
         this.locks = new LeasingLock(backend, LockOptions.renewing(), timer);
     }
 
     LeaseTimer timer() {
         return timer;
+    }
+
+    /** Stops the leader's work before the session is closed; see {@link SessionWork#stop}. */
+    void beforeSessionClose(Supplier<CompletableFuture<?>> stop) {
+        backend.beforeSessionClose(SessionWork.Kind.LEADERSHIP, stop);
     }
 
     /** See {@link LeaderElection#campaign}. */

@@ -37,16 +37,32 @@ public interface DistributedLock extends AutoCloseable {
      *
      * <p>If a lock is lost before the work has begun, the call releases the others, and acquires all again within the same wait.
      *
-     * <p>With the Spring Boot starter, a transaction that encloses this call and is not read-only keeps the lock until
-     * it completes, and is rolled back if the lock is lost. Its later calls for that key go on under the same lock.
+     * <p>With the Spring Boot starter, a transaction that the work commits is rolled back if the lock is lost. So is a
+     * transaction that encloses this call and is not read-only, which keeps the lock until it completes. Its later
+     * calls for that key go on under the same lock. It keeps a semaphore's permits only if they are the whole capacity.
      * Without the starter, Balsa can't see a transaction, so begin and commit it inside the work.
      *
      * <p>If the work returns an incomplete {@link CompletionStage} or {@link java.util.concurrent.Future}, the call
-     * returns it at once, and the lock is held until it completes. A lost lock fails a {@link CompletableFuture}; other
-     * keys are released a second later. Cancelling the future or timing it out releases the lock, even if the work goes
-     * on, so prefer {@link #withLockAsync}.
+     * returns at once, and the lock is held until that future completes:
      *
-     * <p>If this object is closed meanwhile, the work is notified as if the lock were lost, and has one second to stop.
+     * <ul>
+     *   <li>For a plain {@link CompletableFuture}, the call returns a copy, which behaves like the result of {@link
+     *       #withLockAsync}. Cancelling the copy or timing it out neither stops the work nor releases its lock.
+     *   <li>Any other future is returned itself, so cancelling it releases the lock, even if the work goes on. A lost
+     *       lock fails a subclass of {@code CompletableFuture}, and other keys are released a second later.
+     *   <li>A {@link java.util.concurrent.ScheduledFuture} that is periodic or still has a delay holds no lock.
+     * </ul>
+     *
+     * <p>A lazy result, such as a {@code Stream}, a {@code Mono} or a {@code Flux}, runs <b>after the release</b>.
+     * Consume a stream inside the work, and subscribe to a publisher inside {@code withLockAsync}:
+     *
+     * <pre>{@code
+     * Mono<Receipt> receipt = Mono.fromFuture(
+     *         () -> locks.withLockAsync("orders", wait, held -> charge(held.token()).toFuture()));
+     * }</pre>
+     *
+     * <p>If this object or its session is closed meanwhile, the work is notified as if the lock were lost, and has one
+     * second to stop.
      *
      * @param wait the longest time to wait; zero does not wait
      * @return the result of the work
@@ -193,7 +209,11 @@ public interface DistributedLock extends AutoCloseable {
     /** Counts of the requests to this object so far. */
     LockMetrics metrics();
 
-    /** Ends all waits, releases all leases, and closes the connections that this object opened. A second call has no effect. */
+    /**
+     * Ends all waits, releases all leases, and closes the connections that this object opened. A second call has no
+     * effect. A lock that only a Spring transaction still keeps is released when that completes, and the connections
+     * stay open until then; this method does not wait for that.
+     */
     @Override
     void close();
 }

@@ -36,6 +36,7 @@ final class LastingCampaign implements Registration {
     private CompletableFuture<LockLease> standing;
     private Leadership present;
     private boolean closed;
+    private boolean isSessionClosing;
 
     /**
      * Creates a campaign, which {@link #stand} starts.
@@ -50,6 +51,21 @@ final class LastingCampaign implements Registration {
         this.listener = listener;
         this.timer = candidacy.timer();
         this.onEnd = onEnd;
+        candidacy.beforeSessionClose(this::stopForSessionClose);
+    }
+
+    /** The campaign itself fails once the session is closed, and its listener hears that. */
+    private CompletableFuture<?> stopForSessionClose() {
+        Leadership leadership;
+        synchronized (this) {
+            isSessionClosing = true;
+            leadership = present;
+        }
+        if (leadership == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        leadership.depose();
+        return unlessOwn(leadership.stopped());
     }
 
     /** Enters the election. */
@@ -107,7 +123,7 @@ final class LastingCampaign implements Registration {
         long beganNanos = timer.nanoTime();
         synchronized (this) {
             present = leadership;
-            if (closed) {
+            if (closed || isSessionClosing) {
                 leadership.resign();
             }
         }
@@ -135,13 +151,21 @@ final class LastingCampaign implements Registration {
             telling = null;
         }
         boolean isClosed;
+        boolean endsWithSession;
         synchronized (this) {
             present = null;
             isClosed = closed;
+            endsWithSession = isSessionClosing;
         }
+        leadership.stopped().complete(null);
         // The work has ended, so release the lock now. The next leader starts at once.
         if (isClosed) {
             finish();
+            return;
+        }
+        if (endsWithSession) {
+            // A release of its own would delay the close while the cluster is unavailable.
+            leadership.lease.onLost(this::stand);
             return;
         }
         leadership.letGo();
@@ -185,11 +209,13 @@ final class LastingCampaign implements Registration {
         }
     }
 
-    /**
-     * Completed when the listener has stopped the leader's work and the lock is released. The listener's own thread gets a
-     * completed future, because it can't wait for itself.
-     */
+    /** Completed when the listener has stopped the leader's work and the lock is released. */
     CompletableFuture<Void> ended() {
-        return telling == Thread.currentThread() ? CompletableFuture.completedFuture(null) : ended;
+        return unlessOwn(ended);
+    }
+
+    /** The listener's own thread gets a completed future, because it can't wait for itself. */
+    private CompletableFuture<Void> unlessOwn(CompletableFuture<Void> end) {
+        return telling == Thread.currentThread() ? CompletableFuture.completedFuture(null) : end;
     }
 }

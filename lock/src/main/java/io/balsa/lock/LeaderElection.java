@@ -1,6 +1,7 @@
 package io.balsa.lock;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockListener;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -29,9 +29,6 @@ import java.util.function.Supplier;
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Log LOG = Log.of(LeaderElection.class);
-
-    /** {@link #close} waits this long for listeners to stop the leader's work. */
-    private static final long LONGEST_END_SECONDS = 10;
 
     private final Session session;
     private final String name;
@@ -182,8 +179,8 @@ public final class LeaderElection implements AutoCloseable {
      * soon as {@link LeadershipListener#onDeposed} has returned.
      *
      * <p>This method waits for {@code onDeposed} for at most 10 s, unless that listener itself calls it. It waits for the
-     * cluster's answer for at most 1 s, because a cluster without a majority gives none. Close the session afterwards: closing it
-     * releases all its locks at once.
+     * cluster's answer for at most 1 s, because a cluster without a majority gives none. {@link Session#close} waits
+     * for {@code onDeposed} in the same way.
      */
     @Override
     public void close() {
@@ -193,7 +190,7 @@ public final class LeaderElection implements AutoCloseable {
         single.close();
         CompletableFuture<Void> ended = CompletableFuture.allOf(
                 campaigns.stream().map(LastingCampaign::ended).toArray(CompletableFuture[]::new));
-        if (!Uninterrupted.await(ended, TimeUnit.SECONDS.toNanos(LONGEST_END_SECONDS))) {
+        if (!Uninterrupted.await(ended, SessionWork.Kind.LEADERSHIP.timeout().toNanos())) {
             LOG.warn(
                     "a listener of election '{}' still stops the leader's work; this process holds the election until that is done,"
                             + " or the session is closed",

@@ -19,6 +19,9 @@ final class Leadership extends ForwardingLease {
     /** Completed when the leadership is over: with true if this process resigned, false if the lock was lost. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
+    /** Completed when the listener has stopped the leader's work. */
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
     // Guarded by this.
     /** Interrupts the listener's method; null before its call. */
     private WorkInterrupter worker;
@@ -32,6 +35,10 @@ final class Leadership extends ForwardingLease {
     /** Completed when the leadership is over: lost or resigned. */
     CompletableFuture<Boolean> over() {
         return over;
+    }
+
+    CompletableFuture<Void> stopped() {
+        return stopped;
     }
 
     /** Lets the loss of the lock end the leadership from now on. */
@@ -58,6 +65,11 @@ final class Leadership extends ForwardingLease {
         // A leadership that was lost just now has to end too.
         boolean didLead = isValid();
         return end(true) && didLead;
+    }
+
+    /** Ends the leadership as if its lock were lost, which the end of the session is about to make true. */
+    void depose() {
+        end(false);
     }
 
     /** Ends the leadership and interrupts the listener's method, unless that method made this call. */

@@ -42,6 +42,10 @@ final class LeasesByKey {
             thread.clear();
         }
 
+        boolean isOfCaller(boolean onlyBlocking) {
+            return thread.refersTo(Thread.currentThread()) && (isBlocking || !onlyBlocking);
+        }
+
         boolean isUnreleased() {
             return lease != null;
         }
@@ -101,10 +105,7 @@ final class LeasesByKey {
     /** Whether a valid lease was requested by the calling thread. */
     boolean isHeldByCaller(String key, boolean onlyBlocking) {
         for (BackendLease lease : held.getOrDefault(key, List.of())) {
-            Origin origin = lease.origin();
-            if (origin.thread.refersTo(Thread.currentThread())
-                    && (origin.isBlocking || !onlyBlocking)
-                    && lease.isValid()) {
+            if (lease.origin().isOfCaller(onlyBlocking) && lease.isValid()) {
                 return true;
             }
         }

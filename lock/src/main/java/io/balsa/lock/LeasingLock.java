@@ -5,11 +5,14 @@ import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.UnicodeText;
 import java.lang.StackWalker.StackFrame;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +26,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Offers the locks of any {@link LockBackend} as leases: measures their time, renews them, reports their loss, and counts
@@ -39,6 +44,9 @@ public final class LeasingLock implements DistributedLock {
 
     private static final Log LOG = Log.of(LeasingLock.class);
 
+    private static final String CLOSED = "its DistributedLock was closed; let the work finish first";
+    private static final String SESSION_CLOSED = "its session was closed; let the work finish first";
+
     private final LockBackend backend;
     private final LockOptions options;
     private final LeaseTimer timer;
@@ -49,6 +57,7 @@ public final class LeasingLock implements DistributedLock {
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
     private final Map<String, Runnable> requestHooks = new ConcurrentHashMap<>();
     private volatile boolean closed;
+    private volatile boolean isSessionClosing;
     private volatile boolean hasWarnedOfSelfWait;
 
     LeasingLock(LockBackend backend, LockOptions options, LeaseTimer timer) {
@@ -56,6 +65,17 @@ public final class LeasingLock implements DistributedLock {
         this.options = Objects.requireNonNull(options, "options");
         this.timer = timer;
         SelfWaits.add(this);
+        if (backend instanceof NativeBackend cluster) {
+            cluster.beforeSessionClose(SessionWork.Kind.LOCKED, stopping(new WeakReference<>(this)));
+        }
+    }
+
+    /** The session must not keep locks in memory that the application has dropped. Running work refers to them. */
+    private static Supplier<CompletableFuture<?>> stopping(WeakReference<LeasingLock> reference) {
+        return () -> {
+            LeasingLock locks = reference.get();
+            return locks == null ? CompletableFuture.completedFuture(null) : locks.stopForSessionClose();
+        };
     }
 
     /** Offers the locks of a backend, which is closed with them. */
@@ -70,6 +90,12 @@ public final class LeasingLock implements DistributedLock {
 
     boolean isExclusive() {
         return backend.isExclusive();
+    }
+
+    /** Whether a holder has its key to itself, as also one does that has all permits of a semaphore. */
+    boolean excludesAll() {
+        return isExclusive()
+                || (backend instanceof NativeBackend cluster && cluster.grant() == NativeBackend.Grant.ALL_PERMITS);
     }
 
     /** Whether a key is known to name the same lock in both objects. */
@@ -162,9 +188,9 @@ public final class LeasingLock implements DistributedLock {
                     Optional<LockLease> lease =
                             failure == null ? holding.map(granted -> lease(granted, origin, place)) : Optional.empty();
                     // After the lease is registered: either close() finds it, or this finds the close.
-                    if (closed || failure != null) {
+                    if (closed || isSessionClosing || failure != null) {
                         origin.release();
-                        throw new CompletionException(closed ? closedFailure() : failure);
+                        throw new CompletionException(closed || failure == null ? closedFailure() : failure);
                     }
                     return form.apply(lease);
                 })
@@ -305,6 +331,9 @@ public final class LeasingLock implements DistributedLock {
 
     private void check(String key, Duration ttl) {
         check(key);
+        if (isSessionClosing) {
+            throw closedFailure();
+        }
         if (key.isEmpty()) {
             throw new IllegalArgumentException("the key of a lock is empty; name the lock");
         }
@@ -321,6 +350,10 @@ public final class LeasingLock implements DistributedLock {
     }
 
     private NotAppliedException closedFailure() {
+        if (!closed && backend instanceof NativeBackend cluster) {
+            return new NotAppliedException(
+                    "no lock can be acquired: session " + cluster.session().id() + " is closed; open a new one");
+        }
         return new NotAppliedException("the locks of the backend '" + backend.name() + "' are closed; open new ones");
     }
 
@@ -336,17 +369,53 @@ public final class LeasingLock implements DistributedLock {
      */
     void close(Duration patience) {
         closed = true;
-        SelfWaits.remove(this);
         List.copyOf(waiting).forEach(asked -> asked.cancel(false));
-        LockScope.revokeAll(
-                leases.all().stream().flatMap(lease -> lease.scope().stream()).toList());
-        leases.all().forEach(BackendLease::beginRelease);
+        Set<LockScope> kept = leases.all().stream()
+                .flatMap(lease -> lease.scope().stream())
+                .distinct()
+                .filter(LockScope::isKeptWithoutWork)
+                .collect(Collectors.toSet());
+        List<BackendLease> ending = leases.all().stream()
+                .filter(lease -> lease.scope().filter(kept::contains).isEmpty())
+                .toList();
+        Uninterrupted.await(stopWork(ending, CLOSED), LockScope.STOP_TIMEOUT.toNanos());
+        ending.forEach(BackendLease::beginRelease);
         try {
             // Releases without an answer go on. Locks that can't be released end with their TTL.
             Uninterrupted.await(leases.released(), patience.toNanos());
         } finally {
-            backend.close();
-            timer.close();
+            if (kept.isEmpty()) {
+                SelfWaits.remove(this);
+                backend.close();
+                timer.close();
+            } else {
+                // A transaction commits only while its locks are valid, so they are renewed until it releases them.
+                CompletableFuture.allOf(kept.stream().map(LockScope::released).toArray(CompletableFuture[]::new))
+                        .thenRunAsync(() -> close(patience), ApplicationThreads.shared());
+            }
         }
+    }
+
+    /** Releases nothing: the end of the session releases all locks with one request. */
+    private CompletableFuture<?> stopForSessionClose() {
+        isSessionClosing = true;
+        return stopWork(leases.all(), SESSION_CLOSED);
+    }
+
+    /** Why no work may begin under these locks any more, if that is so. */
+    Optional<String> revocation() {
+        return Optional.ofNullable(closed ? CLOSED : isSessionClosing ? SESSION_CLOSED : null);
+    }
+
+    /** Notifies the work under these leases. The result completes when that of other threads has stopped. */
+    private static CompletableFuture<Void> stopWork(List<BackendLease> leases, String reason) {
+        List<CompletableFuture<Void>> awaited = new ArrayList<>();
+        for (BackendLease lease : leases) {
+            lease.scope()
+                    .map(scope -> scope.stop(reason))
+                    .filter(stopped -> !SelfWaits.isOfCaller(lease))
+                    .ifPresent(awaited::add);
+        }
+        return CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new));
     }
 }

@@ -18,7 +18,7 @@ public final class LockLostException extends RuntimeException {
     public enum Outcome {
         /** It was never called, so a retry is safe. */
         NOT_STARTED("; the work has not started"),
-        /** The work of {@code withLockAsync} had not finished; see {@link LockLostException#whenFinished}. */
+        /** Asynchronous work had not finished; see {@link LockLostException#whenFinished}. */
         RUNNING("; the work is still running, see whenFinished()"),
         /** It returned {@link LockLostException#result}. A retry would repeat it, unless an enclosing transaction is rolled back. */
         RETURNED("; the work has returned, so a retry would repeat it, unless its transaction is rolled back"),

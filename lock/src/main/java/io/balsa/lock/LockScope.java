@@ -7,7 +7,7 @@ import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Futures;
-import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.raft.internal.port.SystemClock;
@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 
 /**
  * The locks of one piece of work, renewed until the scope is closed. Applications call {@link DistributedLock#withLock}. This class is for
@@ -38,7 +37,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     private static final Log LOG = Log.of(LockScope.class);
 
     /** How long work has to stop before its locks are taken away. */
-    static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration STOP_TIMEOUT = SessionWork.Kind.LOCKED.timeout();
 
     /** Bounds the requests of one scope in flight, and the grants that a busy key wastes. */
     private static final int MAX_BATCH_KEYS = 64;
@@ -51,6 +50,9 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     private final List<ScopedLease> leases = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    /** Completes after {@link #closed}, when the backend has responded to the releases or has failed to. */
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
     /** Guarded by this. */
     private final List<Runnable> listeners = new ArrayList<>();
 
@@ -59,6 +61,9 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     /** Whether a batch has met a busy key. Further batches would mostly be released again. */
     private volatile boolean isContended;
+
+    /** Whether a transaction has taken over this scope, and will close it. */
+    private volatile boolean isKept;
 
     LockScope(DistributedLock locks, Collection<String> keys, LockTimes times) {
         this(locks, keys, times, SystemClock.INSTANCE.nanoTime(), false);
@@ -228,7 +233,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         leases.add(new ScopedLease(lease, new AtomicReference<>()));
         BackendLease.behind(lease).ifPresent(own -> own.joinScope(this));
         LeaseRenewals.start(lease, times.ttl(), () -> !closed.isDone());
-        limitHoldOnceComplete();
+        onAdded();
     }
 
     /**
@@ -237,12 +242,12 @@ public final class LockScope implements HeldLocks, AutoCloseable {
      */
     private void reenter(SharedLease shared) {
         Duration wait = waitLeft();
-        AtomicReference<CompletableFuture<Void>> lastWork = ((ScopedLease) shared.lease).lastWork;
+        AtomicReference<WorkEnd> lastWork = ((ScopedLease) shared.lease).lastWork;
         // First, so that a failure releases the share.
         leases.add(new ScopedLease(shared, lastWork));
-        CompletableFuture<Void> earlier = lastWork.get();
-        if (earlier != null && !earlier.isDone()) {
-            CompletableFuture<Boolean> isFree = earlier.thenApply(finished -> true);
+        WorkEnd earlier = lastWork.get();
+        if (earlier != null && !earlier.isReached()) {
+            CompletableFuture<Boolean> isFree = earlier.reached().thenApply(finished -> true);
             Runnable cancel = ApplicationThreads.schedule(wait, () -> isFree.complete(false));
             isFree.whenComplete((free, failure) -> cancel.run());
             if (!LockFutures.joinOrCancel(isFree, "acquire lock '" + shared.key() + "'")) {
@@ -252,35 +257,56 @@ public final class LockScope implements HeldLocks, AutoCloseable {
                         "an earlier withLock of this transaction still works under it; let that work finish first");
             }
         }
-        limitHoldOnceComplete();
+        onAdded();
     }
 
-    private void limitHoldOnceComplete() {
+    private void onAdded() {
+        if (locks instanceof LeasingLock own) {
+            // A close does not find a lease that is reentered, or that had not yet joined this scope.
+            own.revocation().ifPresent(this::revoke);
+        }
         if (leases.size() == keys.size() && times.maxHold().isPresent()) {
             Runnable cancel = ApplicationThreads.schedule(times.maxHold().get(), Urgent.task(this::overrun));
             closed.thenRun(cancel);
         }
     }
 
-    /** Notes that work begins. A call that reenters one of the keys waits until the future is complete. */
-    void beginWork(CompletableFuture<Void> finished) {
-        leases.forEach(lease -> lease.lastWork.set(finished));
+    /** Notes that work begins. A call that reenters one of the keys waits for its end. */
+    void beginWork(WorkEnd end) {
+        leases.forEach(lease -> lease.lastWork.set(end));
     }
 
-    /**
-     * Closes this scope after work that goes on without the thread that acquired it.
-     *
-     * @param isDone whether the work's future is complete. That precedes {@code finished}, since a future first resumes
-     *     its caller, who may request one of the keys again
-     */
-    void closeAfter(CompletableFuture<Void> finished, BooleanSupplier isDone) {
+    /** Whether a lease has only a part of a semaphore. A transaction that collected those could wait for itself. */
+    boolean hasSomePermits() {
+        return leases.stream()
+                .flatMap(each -> BackendLease.behind(each.lease).stream())
+                .anyMatch(BackendLease::hasSomePermits);
+    }
+
+    void markKept() {
+        isKept = true;
+    }
+
+    /** Whether all work of {@code withLock} under these locks has finished, and a transaction still keeps them. */
+    boolean isKeptWithoutWork() {
+        return isKept
+                && !released.isDone()
+                && leases.stream().allMatch(lease -> lease.lastWork.get().isReached());
+    }
+
+    CompletableFuture<Void> released() {
+        return released;
+    }
+
+    /** Closes this scope after work that goes on without the thread that acquired it. */
+    void closeAfter(WorkEnd end) {
         leases.forEach(each ->
                 BackendLease.behind(each.lease).ifPresent(own -> own.origin().detach()));
         // A request must not overtake a release that another thread is sending.
         Object sending = new Object();
         Runnable closeIfDone = () -> {
             synchronized (sending) {
-                if (finished.isDone() || (isDone.getAsBoolean() && isValid())) {
+                if (end.isReached()) {
                     closeAsync();
                 }
             }
@@ -288,7 +314,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         List<Registration> hooks = locks instanceof LeasingLock own
                 ? keys.stream().map(key -> own.beforeRequest(key, closeIfDone)).toList()
                 : List.of();
-        finished.thenRun(closeIfDone).thenRun(() -> hooks.forEach(Registration::close));
+        end.reached().thenRun(closeIfDone).thenRun(() -> hooks.forEach(Registration::close));
     }
 
     private void overrun() {
@@ -299,13 +325,15 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         revoke(reason);
     }
 
-    /** Notifies the work of scopes whose {@link DistributedLock} is being closed, and gives it a moment to stop. */
-    static void revokeAll(List<LockScope> scopes) {
-        scopes.forEach(scope -> scope.revoke("its DistributedLock was closed; let the work finish first"));
-        Uninterrupted.await(
-                CompletableFuture.allOf(
-                        scopes.stream().map(scope -> scope.closed).toArray(CompletableFuture[]::new)),
-                STOP_TIMEOUT.toNanos());
+    /**
+     * Notifies the work, because its {@link DistributedLock} or its session is being closed.
+     *
+     * @return completes when no work runs under these locks any more
+     */
+    CompletableFuture<Void> stop(String reason) {
+        revoke(reason);
+        // After the revocation, a scope that still lacks a key can't start its work.
+        return leases.size() < keys.size() ? CompletableFuture.completedFuture(null) : closed;
     }
 
     private synchronized void revoke(String reason) {
@@ -419,14 +447,15 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         return CompletableFuture.allOf(leases.stream()
-                .map(lease -> Futures.begin(lease::releaseAsync).exceptionally(failure -> {
-                    LOG.warn(
-                            "lock '{}' is not released yet: {}",
-                            lease.key(),
-                            Futures.unwrap(failure).getMessage());
-                    return false;
-                }))
-                .toArray(CompletableFuture[]::new));
+                        .map(lease -> Futures.begin(lease::releaseAsync).exceptionally(failure -> {
+                            LOG.warn(
+                                    "lock '{}' is not released yet: {}",
+                                    lease.key(),
+                                    Futures.unwrap(failure).getMessage());
+                            return false;
+                        }))
+                        .toArray(CompletableFuture[]::new))
+                .thenRun(() -> released.complete(null));
     }
 
     /** Releases all locks, as {@link LockLease#close} does. */
@@ -436,7 +465,11 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             // Together, so that the timeouts of an outage don't add up.
             closeAsync().join();
         } else if (closed.complete(null)) {
-            leases.get(0).close();
+            try {
+                leases.get(0).close();
+            } finally {
+                released.complete(null);
+            }
         }
     }
 
@@ -446,9 +479,9 @@ public final class LockScope implements HeldLocks, AutoCloseable {
          * The end of the latest work of {@code withLock} under this grant, or null. The scopes that share the grant
          * share this too.
          */
-        private final AtomicReference<CompletableFuture<Void>> lastWork;
+        private final AtomicReference<WorkEnd> lastWork;
 
-        ScopedLease(LockLease lease, AtomicReference<CompletableFuture<Void>> lastWork) {
+        ScopedLease(LockLease lease, AtomicReference<WorkEnd> lastWork) {
             super(lease);
             this.lastWork = lastWork;
         }
@@ -459,7 +492,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             return locks == other
                     || (locks instanceof LeasingLock own
                             && other instanceof LeasingLock theirs
-                            && own.isExclusive()
+                            && own.excludesAll()
                             && own.sharesKeysWith(theirs));
         }
 

@@ -4,6 +4,7 @@ import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockInfo;
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** The locks of a Balsa cluster, over a session that the application opened and closes. */
 // A lock that can't be given back ends with its TTL.
@@ -31,30 +33,46 @@ final class NativeBackend implements LockBackend {
         LockRequest request(String key, Duration ttl);
     }
 
+    /** How much of a key one holder gets. */
+    enum Grant {
+        EXCLUSIVE,
+        READ,
+        SOME_PERMITS,
+        ALL_PERMITS
+    }
+
     private static final Set<Capability> CAPABILITIES = Set.of(Capability.values());
 
     private final Session session;
     private final Locks locks;
-    private final boolean exclusive;
+    private final Grant grant;
     private final Form form;
     private final SessionEnd end;
 
     /** Creates a backend of exclusive locks. */
     NativeBackend(Session session) {
-        this(session, true, LockRequest::exclusive);
+        this(session, Grant.EXCLUSIVE, LockRequest::exclusive);
     }
 
-    /** @param exclusive whether the requested locks have at most one holder */
-    NativeBackend(Session session, boolean exclusive, Form form) {
+    NativeBackend(Session session, Grant grant, Form form) {
         this.session = Objects.requireNonNull(session, "session");
         this.locks = session.directLocks();
         this.end = new SessionEnd(session);
-        this.exclusive = exclusive;
+        this.grant = grant;
         this.form = form;
     }
 
     Session session() {
         return session;
+    }
+
+    Grant grant() {
+        return grant;
+    }
+
+    /** See {@link SessionEnd#beforeClose}. */
+    void beforeSessionClose(SessionWork.Kind kind, Supplier<CompletableFuture<?>> stop) {
+        end.beforeClose(kind, stop);
     }
 
     @Override
@@ -69,7 +87,7 @@ final class NativeBackend implements LockBackend {
 
     @Override
     public boolean isExclusive() {
-        return exclusive;
+        return grant == Grant.EXCLUSIVE;
     }
 
     @Override
@@ -78,7 +96,7 @@ final class NativeBackend implements LockBackend {
                 locks.acquireAsync(form.request(key, ttl).waiting(wait));
         CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
         result.whenComplete((holding, failure) -> asked.cancel(false));
-        asked.thenApply(grant -> grant.map(NativeBackend::holding)).whenComplete((holding, failure) -> {
+        asked.thenApply(granted -> granted.map(NativeBackend::holding)).whenComplete((holding, failure) -> {
             if (!Futures.complete(result, holding, failure) && failure == null) {
                 holding.ifPresent(this::releaseInBackground);
             }

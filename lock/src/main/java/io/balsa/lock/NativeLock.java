@@ -18,7 +18,8 @@ import io.balsa.statemachine.session.Session;
  *
  * <p>Not guaranteed: a paused holder may not notice in time that it lost the lock. Send the token to the protected resource.
  *
- * <p>Use one object for each session. Closing the session releases its locks. Closing this object leaves the session open.
+ * <p>Use one object for each session. Closing the session stops the work of {@code withLock}, and then releases its
+ * locks. Closing this object leaves the session open.
  */
 public final class NativeLock {
     private NativeLock() {}

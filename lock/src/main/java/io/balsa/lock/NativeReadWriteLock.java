@@ -19,7 +19,7 @@ public final class NativeReadWriteLock implements AutoCloseable {
     private final DistributedLock writeLock;
 
     private NativeReadWriteLock(Session session, LockOptions options) {
-        readLock = LeasingLock.over(new NativeBackend(session, false, LockRequest::shared), options);
+        readLock = LeasingLock.over(new NativeBackend(session, NativeBackend.Grant.READ, LockRequest::shared), options);
         writeLock = NativeLock.on(session, options);
     }
 

@@ -58,16 +58,20 @@ public final class NativeSemaphore implements AutoCloseable {
     /**
      * Locks that each take the given number of permits. One process may hold a key several times.
      *
+     * <p>A Spring transaction keeps the permits of {@code withLock} only if they are the whole capacity.
+     *
      * @throws IllegalArgumentException if the number is not from 1 to the capacity
      */
     public DistributedLock permits(int permits) {
         if (permits < 1 || permits > capacity) {
             throw new IllegalArgumentException(permits + " permits are not from 1 to the capacity, " + capacity);
         }
+        NativeBackend.Grant grant =
+                permits == capacity ? NativeBackend.Grant.ALL_PERMITS : NativeBackend.Grant.SOME_PERMITS;
         DistributedLock locks = byPermits.computeIfAbsent(
                 permits,
                 count -> LeasingLock.over(
-                        new NativeBackend(session, false, (key, ttl) -> LockRequest.permits(key, count, capacity, ttl)),
+                        new NativeBackend(session, grant, (key, ttl) -> LockRequest.permits(key, count, capacity, ttl)),
                         options));
         if (closed) {
             locks.close();

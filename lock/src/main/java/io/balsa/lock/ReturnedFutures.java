@@ -1,45 +1,86 @@
 package io.balsa.lock;
 
-import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.platform.pools.ThreadShortage;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.Registration;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RunnableScheduledFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
-/** Follows the work of a blocking {@code withLock} that goes on after it has returned a future. */
-// The caller of withLock gets the outcome from the future itself.
+/** Follows the work of {@code withLock} or {@code withLockAsync} that goes on after it has returned a future. */
+// The caller gets the outcome from the future itself, or from its copy.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ReturnedFutures {
-    private static final Log LOG = Log.of(ReturnedFutures.class);
+    private static final long MAX_POLL_MILLIS = 50;
 
     private ReturnedFutures() {}
 
     /**
-     * Completes {@code finished} when the work that returned this value no longer needs its locks: at once, unless it
-     * is a future.
+     * Reaches the end when the work that returned this value no longer needs its locks: at once, unless it is a future.
+     *
+     * @param released completes after that, when the locks are released or left to a transaction
+     * @return the result for the caller of a blocking call
      */
-    static void follow(Object value, LockScope scope, CompletableFuture<Void> finished) {
-        if (value instanceof CompletionStage<?> stage) {
-            followStage(stage, scope, finished);
-        } else if (value instanceof Future<?> future && !future.isDone()) {
-            // Such a future has no callback.
-            ThreadShortage.startThread("balsa-lock-future", () -> {
-                try {
-                    await(future);
-                } finally {
-                    finished.complete(null);
-                }
-            });
-        } else {
-            finished.complete(null);
+    // The value is a plain CompletableFuture, so its copy has every type that it has.
+    @SuppressWarnings("unchecked")
+    static <T> T follow(T value, LockScope scope, WorkEnd end, CompletableFuture<?> released) {
+        if (isDone(value) || isTimerHandle(value)) {
+            end.reach();
+            return value;
         }
+        end.await(value);
+        if (value instanceof CompletableFuture<?> work && work.getClass() == CompletableFuture.class) {
+            CompletableFuture<Object> copy = new CompletableFuture<>();
+            passOutcome(work, scope, copy, end::wasHeld, () -> {
+                end.reach();
+                return released;
+            });
+            return (T) copy;
+        }
+        if (value instanceof CompletionStage<?> stage) {
+            followStage(stage, scope, end);
+        } else if (value instanceof Future<?> future) {
+            poll(future, end, 1);
+        } else {
+            end.reach();
+        }
+        return value;
     }
 
-    /** False for a stage that can't tell. */
+    /**
+     * Completes the caller's future after the work and the release, or fails it as soon as a lock is lost. The work's
+     * future is left alone: cancelling it would stop no running code, and hide when the other keys can be released.
+     *
+     * @param wasHeld says whether the locks have lasted, once the work has finished
+     */
+    static <T> void passOutcome(
+            CompletionStage<? extends T> work,
+            LockScope scope,
+            CompletableFuture<T> result,
+            BooleanSupplier wasHeld,
+            Supplier<CompletableFuture<?>> release) {
+        CompletableFuture<T> finished = new CompletableFuture<>();
+        Registration loss = scope.onLost(() -> result.completeExceptionally(scope.lostDuring(finished)));
+        work.whenComplete((value, failure) -> {
+            loss.close();
+            Throwable cause = Futures.unwrap(failure);
+            Throwable outcome = wasHeld.getAsBoolean() ? cause : scope.lost(true, value, cause);
+            release.get().thenRun(() -> {
+                // In this order: a continuation of the result may wait for the final outcome.
+                Futures.complete(finished, value, cause);
+                Futures.complete(result, value, outcome);
+            });
+        });
+    }
+
+    /** False for a stage that can't tell, and for a value that is no future. */
     static boolean isDone(Object value) {
         // A minimal stage rejects the question, but its copy does not.
         return value instanceof CompletableFuture<?> stage
@@ -47,7 +88,14 @@ final class ReturnedFutures {
                 : value instanceof Future<?> future && future.isDone();
     }
 
-    private static void followStage(CompletionStage<?> stage, LockScope scope, CompletableFuture<Void> finished) {
+    /** Whether the value is a task that is periodic or not yet due, as an expression lambda returns it by accident. */
+    private static boolean isTimerHandle(Object value) {
+        return (value instanceof RunnableScheduledFuture<?> task && task.isPeriodic())
+                || (value instanceof ScheduledFuture<?> scheduled && scheduled.getDelay(TimeUnit.NANOSECONDS) > 0);
+    }
+
+    /** A copy would not have the type of such a stage, so the caller gets the stage itself. */
+    private static void followStage(CompletionStage<?> stage, LockScope scope, WorkEnd end) {
         Registration loss = scope.onLost(() -> {
             if (stage instanceof CompletableFuture<?> future) {
                 // A minimal stage rejects completion, but its copy does not.
@@ -57,21 +105,27 @@ final class ReturnedFutures {
         stage.whenComplete((result, failure) -> {
             loss.close();
             if (failure == null || scope.isValid()) {
-                finished.complete(null);
+                end.reach();
             } else {
                 // The listener above may have failed the future, which stops no code.
-                ApplicationThreads.schedule(LockScope.STOP_TIMEOUT, () -> finished.complete(null));
+                ApplicationThreads.schedule(LockScope.STOP_TIMEOUT, end::reach);
             }
         });
     }
 
-    private static void await(Future<?> future) {
-        while (!future.isDone()) {
+    /** Such a future has no callback. A wrapper hides that a task is periodic, until it has a delay again. */
+    private static void poll(Future<?> future, WorkEnd end, long delayMillis) {
+        ApplicationThreads.schedule(Duration.ofMillis(delayMillis), () -> {
+            boolean isRunning = false;
             try {
-                future.get();
-            } catch (InterruptedException | ExecutionException | CancellationException e) {
-                LOG.debug("the wait for the future of withLock has no result", e);
+                isRunning = !future.isDone() && !isTimerHandle(future);
+            } finally {
+                if (isRunning) {
+                    poll(future, end, Math.min(2 * delayMillis, MAX_POLL_MILLIS));
+                } else {
+                    end.reach();
+                }
             }
-        }
+        });
     }
 }

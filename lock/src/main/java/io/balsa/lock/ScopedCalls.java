@@ -27,16 +27,24 @@ final class ScopedCalls {
         Optional<EnclosingTransactions> transactions = EnclosingTransactions.installed();
         LockScope attempt = new LockScope(locks, keys, times);
         while (true) {
-            try (BlockingCall call = new BlockingCall(untilCommit ? transactions : Optional.empty())) {
-                LockScope scope = call.acquire(attempt, transactions);
+            try (BlockingCall call = new BlockingCall(attempt.acquire(transactions), transactions, untilCommit)) {
+                LockScope scope = call.scope;
                 HeldRun<T> run = WhileHeld.runWhileHeld(scope.asOneLease(), () -> call.run(work));
                 if (hasStarted(run) || scope.isRevoked()) {
-                    T value = ScopedCalls.<T, E>resultOf(run, scope);
-                    call.follow(value);
-                    return value;
+                    return call.follow(ScopedCalls.<T, E>resultOf(run, scope));
                 }
                 attempt = scope.nextAttempt();
             }
+        }
+    }
+
+    /** Runs work on the calling thread, whose transactions meanwhile commit only while the locks are valid. */
+    private static <T, E extends Exception> T runChecked(LockedWork<T, E> work, LockScope scope) throws E {
+        try (Registration checks = EnclosingTransactions.installed()
+                .map(transactions -> transactions.checkCommits(scope, scope.keys()))
+                .orElse(() -> {})) {
+            Objects.requireNonNull(checks);
+            return work.run(scope);
         }
     }
 
@@ -45,58 +53,59 @@ final class ScopedCalls {
      * transaction needs them.
      */
     private static final class BlockingCall implements AutoCloseable {
-        private final Optional<EnclosingTransactions> keepers;
-        private final CompletableFuture<Void> finished = new CompletableFuture<>();
-        private LockScope scope;
+        private final LockScope scope;
+        private final Optional<EnclosingTransactions> keeper;
+        private final WorkEnd end;
+
+        /** Completes when the locks are released, or a transaction has taken them over. */
+        private final CompletableFuture<Void> released = new CompletableFuture<>();
+
         private boolean hasStarted;
         private boolean isFollowed;
-        private Object returned;
 
-        BlockingCall(Optional<EnclosingTransactions> keepers) {
-            this.keepers = keepers;
-        }
-
-        LockScope acquire(LockScope attempt, Optional<EnclosingTransactions> transactions) {
-            scope = attempt.acquire(transactions);
-            return scope;
+        BlockingCall(LockScope scope, Optional<EnclosingTransactions> transactions, boolean untilCommit) {
+            this.scope = scope;
+            this.keeper = transactions.filter(any -> untilCommit && !scope.hasSomePermits());
+            this.end = new WorkEnd(scope);
         }
 
         <T, E extends Exception> T run(LockedWork<T, E> work) throws E {
-            scope.beginWork(finished);
+            scope.beginWork(end);
             hasStarted = true;
-            return work.run(scope);
+            return runChecked(work, scope);
         }
 
-        void follow(Object value) {
-            ReturnedFutures.follow(value, scope, finished);
+        <T> T follow(T value) {
+            T result = ReturnedFutures.follow(value, scope, end, released);
             isFollowed = true;
-            returned = value;
+            return result;
         }
 
         @Override
         public void close() {
-            if (scope == null) {
-                return;
-            }
             boolean isKept = false;
             try {
                 if (!isFollowed) {
-                    finished.complete(null);
+                    end.reach();
                 }
                 // Also after a failure: the caller may catch it, and commit what the work has written.
-                isKept = hasStarted && keepers.isPresent() && keepers.get().keep(scope, scope.keys(), finished);
+                isKept = hasStarted && keeper.isPresent() && keeper.get().keep(scope, scope.keys(), end.reached());
             } finally {
-                if (!isKept) {
+                if (isKept) {
+                    scope.markKept();
+                    released.complete(null);
+                } else {
                     release();
                 }
             }
         }
 
         private void release() {
-            if (finished.isDone()) {
+            scope.released().thenRun(() -> released.complete(null));
+            if (end.reached().isDone()) {
                 scope.close();
             } else {
-                scope.closeAfter(finished, () -> ReturnedFutures.isDone(returned));
+                scope.closeAfter(end);
             }
         }
     }
@@ -141,7 +150,7 @@ final class ScopedCalls {
             if (result.isDone() || (failure != null && !scope.retriesAfter(failure))) {
                 abort(scope, failure);
             } else if (failure == null && scope.holdsAll()) {
-                run(scope);
+                ReturnedFutures.passOutcome(start(scope), scope, result, scope::isValid, scope::closeAsync);
             } else if (scope.isRevoked()) {
                 abort(scope, scope.lost(false, null, null));
             } else {
@@ -154,30 +163,14 @@ final class ScopedCalls {
             }
         }
 
-        private void run(LockScope scope) {
-            CompletableFuture<T> finished = new CompletableFuture<>();
-            // The work's future is not cancelled: that would stop no code, and hide when the other keys
-            // can be released.
-            Registration loss = scope.onLost(() -> result.completeExceptionally(scope.lostDuring(finished)));
-            start(scope).whenComplete((value, failure) -> {
-                loss.close();
-                Throwable cause = Futures.unwrap(failure);
-                Throwable outcome = scope.isValid() ? cause : scope.lost(true, value, cause);
-                scope.closeAsync().thenRun(() -> {
-                    // In this order: a continuation of the result may wait for the final outcome.
-                    Futures.complete(finished, value, cause);
-                    Futures.complete(result, value, outcome);
-                });
-            });
-        }
-
         private CompletionStage<T> start(LockScope scope) {
             List<Registration> borrowed =
                     scope.leases().stream().map(SelfWaits::borrow).toList();
             try (WorkInterrupter interrupter = WorkInterrupter.begin();
                     Registration loss = scope.onLost(Urgent.task(interrupter::interrupt))) {
                 Objects.requireNonNull(loss);
-                return Objects.requireNonNull(work.run(scope), "the work of withLockAsync must return a future");
+                return Objects.requireNonNull(
+                        runChecked(work, scope), "the work of withLockAsync must return a future");
             } catch (Throwable failure) {
                 return CompletableFuture.failedFuture(failure);
             } finally {

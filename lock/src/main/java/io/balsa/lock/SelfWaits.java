@@ -50,6 +50,12 @@ final class SelfWaits {
                         .anyMatch(lease -> lease.key().equals(key) && lease.isValid() && locks.holds(lease));
     }
 
+    /** Whether the calling thread has acquired this lease by a blocking call and still needs it, or works under it. */
+    static boolean isOfCaller(BackendLease lease) {
+        List<LockLease> borrowed = BORROWED.get();
+        return lease.origin().isOfCaller(true) || (borrowed != null && borrowed.contains(lease));
+    }
+
     static synchronized void add(LeasingLock locks) {
         OPEN.add(locks);
     }

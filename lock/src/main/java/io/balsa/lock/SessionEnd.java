@@ -1,26 +1,32 @@
 package io.balsa.lock;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionListener;
 import io.balsa.statemachine.session.SessionState;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Reports the end of a session to all its leases, through one listener at the session. A listener for each lease would cost too
  * much, because a session reports its present state to each new listener on another thread. When a session is lost and replaced,
- * only the leases of the lost session are called. Thread-safe.
+ * only the leases of the lost session are called. Through the same listener, a session that is being closed first
+ * stops the work under these leases. Thread-safe.
  */
-final class SessionEnd implements AutoCloseable {
+final class SessionEnd implements SessionListener, SessionWork, Urgent, AutoCloseable {
     private static final Log LOG = Log.of(SessionEnd.class);
 
     private final Session session;
     private final Registration registration;
     private final Set<Told> told = ConcurrentHashMap.newKeySet();
+    private final Map<Kind, Supplier<CompletableFuture<?>>> stops = new ConcurrentHashMap<>();
 
     /**
      * The listener of one lease, called at most once: by the session, or by the thread that adds it after the session has ended.
@@ -52,10 +58,22 @@ final class SessionEnd implements AutoCloseable {
 
     SessionEnd(Session session) {
         this.session = session;
-        registration = session.addListener((SessionListener & Urgent) this::onState);
+        registration = session.addListener(this);
     }
 
-    private void onState(SessionState state) {
+    /** Sets how the work of one kind is stopped before the session is closed; see {@link SessionWork#stop}. */
+    void beforeClose(Kind kind, Supplier<CompletableFuture<?>> stop) {
+        stops.put(kind, stop);
+    }
+
+    @Override
+    public CompletableFuture<?> stop(Kind kind) {
+        return stops.getOrDefault(kind, () -> CompletableFuture.completedFuture(null))
+                .get();
+    }
+
+    @Override
+    public void onStateChanged(SessionState state) {
         // A lost session is final too: another one may follow, but the locks of this one are over.
         if (state.isFinal()) {
             told.stream().filter(Told::isOver).forEach(this::tellInSpiteOfOthers);

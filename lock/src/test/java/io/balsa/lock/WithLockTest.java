@@ -4,16 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,7 +71,7 @@ class WithLockTest {
     void aReturnedFutureKeepsTheLockUntilItCompletes(boolean fails) {
         session.grantsRenewals();
         CompletableFuture<String> returned = locks.withLock("a", WAIT, this::start);
-        assertThat(returned).isSameAs(work);
+        assertThat(returned).isNotSameAs(work);
         for (int i = 0; i < 30; i++) {
             time.advanceMillis(1_000);
         }
@@ -77,10 +85,141 @@ class WithLockTest {
             work.complete("done");
         }
         assertThat(session.released).hasSize(1);
+        assertThat(returned.handle((value, failure) -> fails ? failure : value).join())
+                .isSameAs(
+                        work.handle((value, failure) -> fails ? failure : value).join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallerThatStopsWaitingLeavesTheLockToTheWork(boolean cancels) {
+        CompletableFuture<String> returned = locks.withLock("a", WAIT, this::start);
+        if (cancels) {
+            returned.cancel(true);
+        } else {
+            // This is what orTimeout does.
+            returned.completeExceptionally(new TimeoutException());
+        }
+        assertThat(work).isNotDone();
+        assertThat(started.join().isValid()).isTrue();
+        work.complete("done");
+        assertThat(session.released).hasSize(1);
     }
 
     @Test
-    void soDoAMinimalStageAndAFutureWithoutCallbacks() {
+    void aCloseFailsOnlyTheCopySoQueuedWorkStillRuns() {
+        List<Runnable> queue = new ArrayList<>();
+        CompletableFuture<String> returned =
+                locks.withLock("a", WAIT, held -> CompletableFuture.supplyAsync(() -> "ran", queue::add));
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(
+                locks::close, task -> DaemonThreads.create("closer", task).start());
+        LockLostException lost = lossOf(returned);
+        assertThat(lost.outcome()).isEqualTo(LockLostException.Outcome.RUNNING);
+        closed.join();
+        queue.forEach(Runnable::run);
+        assertThat(lost.whenFinished().join().result()).contains("ran");
+    }
+
+    private static LockLostException lossOf(CompletableFuture<?> call) {
+        return (LockLostException) call.handle((value, failure) -> failure).join();
+    }
+
+    @Test
+    void aContinuationOfTheWorksOwnFutureFindsItsKeyFreeAndCausesNoLoss() {
+        CompletableFuture<String> returned = locks.withLock("a", WAIT, this::start);
+        CompletableFuture<Integer> releasedAtRequest = new CompletableFuture<>();
+        session.onNextAcquisition(() -> releasedAtRequest.complete(session.released.size()));
+        CompletableFuture<LockLease> next = work.thenApply(result -> locks.acquire("a", WAIT));
+        work.complete("done");
+        assertThat(releasedAtRequest).isCompletedWithValue(1);
+        assertThat(next.join().isValid()).isTrue();
+        assertThat(returned).isCompletedWithValue("done");
+    }
+
+    private static final class OwnFuture extends CompletableFuture<String> {}
+
+    @Test
+    void aFutureThatCantBeCopiedIsReturnedItself() {
+        OwnFuture cancelled = locks.withLock("a", WAIT, held -> new OwnFuture());
+        assertThat(locks.metrics().held()).isOne();
+        cancelled.cancel(false);
+        assertThat(locks.metrics().held()).isZero();
+
+        OwnFuture failed = locks.withLock(List.of("a", "b"), TIMES, held -> new OwnFuture());
+        // The fake session grants it again.
+        locks.acquire("b", WAIT).close();
+        assertThat(lossOf(failed).key()).isEqualTo("b");
+        await().until(() -> locks.metrics().held() == 0);
+    }
+
+    @Test
+    void theHandleOfATimerKeepsNoLock() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            // The busy thread keeps the periodic tasks due, so only their type tells that they are periodic.
+            timer.execute(work::join);
+            List<LockedWork<Future<?>, RuntimeException>> timers = List.of(
+                    held -> timer.schedule(() -> {}, 1, TimeUnit.HOURS),
+                    held -> timer.scheduleAtFixedRate(() -> {}, 0, 1, TimeUnit.HOURS),
+                    held -> timer.scheduleWithFixedDelay(() -> {}, 0, 1, TimeUnit.HOURS));
+            for (LockedWork<Future<?>, RuntimeException> each : timers) {
+                assertThat(locks.withLock("a", WAIT, each)).isNotDone();
+                assertThat(locks.metrics().held()).isZero();
+            }
+        } finally {
+            work.complete("done");
+            timer.shutdownNow();
+        }
+    }
+
+    @Test
+    void aWrappedPeriodicTaskKeepsItsLockOnlyForItsFirstRun() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            ScheduledFuture<?> task = timer.scheduleAtFixedRate(work::join, 0, 1, TimeUnit.HOURS);
+            locks.withLock(
+                    "a",
+                    WAIT,
+                    held -> Proxy.newProxyInstance(
+                            getClass().getClassLoader(),
+                            new Class<?>[] {ScheduledFuture.class},
+                            (proxy, method, arguments) -> method.invoke(task, arguments)));
+            assertThat(locks.metrics().held()).isOne();
+            work.complete("done");
+            await().until(() -> locks.metrics().held() == 0);
+        } finally {
+            work.complete("done");
+            timer.shutdownNow();
+        }
+    }
+
+    @Test
+    void tasksThatASchedulerRunsAtOnceKeepTheirLocksWithoutAThreadEach() {
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+        try {
+            int threadsBefore = Thread.activeCount();
+            for (int i = 0; i < 100; i++) {
+                assertThat(locks.<Future<String>, RuntimeException>withLock(
+                                "key-" + i, WAIT, held -> scheduler.submit(work::join)))
+                        .isNotDone();
+            }
+            assertThat(locks.metrics().held()).isEqualTo(100);
+            assertThat(Thread.activeCount() - threadsBefore).isLessThan(50);
+        } finally {
+            work.complete("done");
+            scheduler.shutdown();
+        }
+        await().until(() -> locks.metrics().held() == 0);
+    }
+
+    @Test
+    void aLazyResultRunsAfterTheRelease() {
+        Stream<Boolean> lazy = locks.withLock("a", WAIT, held -> Stream.of(held).map(HeldLocks::isValid));
+        assertThat(lazy).containsExactly(false);
+    }
+
+    @Test
+    void aMinimalStageAndAFutureWithoutCallbacksKeepTheirLocks() {
         FutureTask<String> task = new FutureTask<>(() -> "done");
         for (Object future : List.of(work.minimalCompletionStage(), task)) {
             locks.withLock(future.getClass().getName(), WAIT, held -> future);
@@ -131,6 +270,10 @@ class WithLockTest {
         assertThatThrownBy(returned::join)
                 .hasCauseInstanceOf(LockLostException.class)
                 .hasMessageContaining("'b'");
+        assertThat(started.join().lease("a").isValid()).isTrue();
+        assertThat(work.complete("done"))
+                .as("the work's own future was left alone")
+                .isTrue();
         await().until(() -> locks.metrics().held() == 0);
     }
 

@@ -9,7 +9,6 @@ import io.balsa.spring.internal.advice.WorkerAdvice;
 import io.balsa.spring.internal.held.CommitChecks;
 import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.internal.held.LockedCalls;
-import io.balsa.spring.internal.held.WithLockTransactions;
 import io.balsa.statemachine.session.Session;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -58,12 +57,6 @@ class AnnotationConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static CommitChecks balsaCommitChecks() {
             return new CommitChecks();
-        }
-
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static WithLockTransactions balsaWithLockTransactions() {
-            return new WithLockTransactions();
         }
     }
 

@@ -238,7 +238,7 @@ public interface Session extends TransactionClient, AutoCloseable {
     /**
      * Closes the session here, without ending it at the cluster. Its locks stay held until its time to live is over, or
      * until another client releases them by their {@link LockId}. For a process that ends before its lock. It first completes
-     * the accepted commands, as {@link #close} does.
+     * the accepted commands, as {@link #close} does, but waits for no work under its locks.
      */
     void detach();
 
@@ -249,6 +249,10 @@ public interface Session extends TransactionClient, AutoCloseable {
      * Completes the accepted commands, for at most the request timeout, and logs how many it abandons. Then closes the session here and at the
      * cluster, which releases its locks and removes its services. If the cluster doesn't answer within another request timeout, the session
      * expires there. Closing twice does nothing.
+     *
+     * <p>Before all that, it stops the work that relies on its locks, which can still use the session meanwhile. It
+     * ends the leaderships of {@code keepCampaigning}, and waits up to 10 s for {@code onDeposed}. Then it notifies the
+     * work of {@code withLock}, and waits up to 1 s for it. It does not wait for work that runs on the calling thread.
      */
     @Override
     void close();

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The transactions of a framework, as a blocking {@code withLock} sees them. Each method is called on the thread of its
- * caller.
+ * The transactions of a framework, as {@code withLock} sees them. Each method is called on the thread that runs its
+ * work.
  */
 public interface EnclosingTransactions {
     /** One more use of a lease, which stays held at least until that use is released. */
@@ -23,6 +23,9 @@ public interface EnclosingTransactions {
 
     /** A share of the lock, if a transaction of the calling thread keeps it. */
     Optional<Share> reenter(DistributedLock locks, String key);
+
+    /** Rolls back each transaction that the calling thread commits after a loss, until it closes the result. */
+    Registration checkCommits(LockScope scope, Collection<String> keys);
 
     /**
      * Takes over a scope if the calling thread's transaction may write, and closes it when the transaction and the work

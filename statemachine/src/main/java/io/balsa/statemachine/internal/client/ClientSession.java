@@ -4,8 +4,10 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.statemachine.internal.client.engine.ClusterSession;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.engine.Proposer;
@@ -40,8 +42,11 @@ import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.Transaction;
 import io.balsa.statemachine.transaction.TransactionView;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -68,6 +73,11 @@ public final class ClientSession implements Session {
     private final Counters latches;
     private final Barriers barriers;
     private final Participant participant;
+
+    /** The listeners whose work must stop before the close. Unlike the engine's list, any thread may read it. */
+    private final Set<SessionWork> work = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isClosing = new AtomicBoolean();
 
     private ClientSession(
             RaftClient client,
@@ -316,7 +326,15 @@ public final class ClientSession implements Session {
     public Registration addListener(SessionListener listener) {
         // Notices the end of the session even if its timer is late.
         state();
-        return engine.listeners().add(listener);
+        Registration registration = engine.listeners().add(listener);
+        if (!(listener instanceof SessionWork added)) {
+            return registration;
+        }
+        work.add(added);
+        return () -> {
+            work.remove(added);
+            registration.close();
+        };
     }
 
     @Override
@@ -326,15 +344,30 @@ public final class ClientSession implements Session {
 
     @Override
     public void close() {
-        end(true);
+        if (isClosing.compareAndSet(false, true)) {
+            try {
+                SessionWork.stopAll(work, Runnable::run).join();
+            } finally {
+                end(true);
+            }
+        }
     }
 
     @Override
     public CompletableFuture<Void> closeAsync() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
+        if (isClosing.compareAndSet(false, true)) {
+            SessionWork.stopAll(work, ApplicationThreads.shared()).thenRun(() -> endAsync(closed));
+        } else {
+            closed.complete(null);
+        }
+        return closed;
+    }
+
+    private void endAsync(CompletableFuture<Void> closed) {
         if (!engine.markClosed()) {
             closed.complete(null);
-            return closed;
+            return;
         }
         // Not in the loop: the owner of the client and the continuations of the caller may block.
         engine.deliver(endHere(true)).whenComplete((end, failure) -> {
@@ -342,7 +375,6 @@ public final class ClientSession implements Session {
             runtime.end();
             closed.complete(null);
         });
-        return closed;
     }
 
     private void end(boolean atTheCluster) {

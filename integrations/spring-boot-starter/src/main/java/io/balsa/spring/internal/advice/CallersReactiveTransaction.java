@@ -6,6 +6,7 @@ import io.balsa.spring.internal.held.Permit;
 import io.balsa.spring.internal.held.RejectedCommit;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -15,20 +16,18 @@ import reactor.util.context.ContextView;
 /** Like {@link CallersTransaction}, for the reactive transaction of a subscriber. */
 final class CallersReactiveTransaction implements TransactionSynchronization {
     private final Held held;
-    /** Empty if the leadership has just ended. The commit is rejected all the same. */
-    private final Optional<Permit> permit;
 
     private CallersReactiveTransaction(Held held) {
         this.held = held;
-        this.permit = held.permit();
     }
 
     /** Keeps a lock until the subscriber's transaction completes, if there is one. */
     static void keep(Held held, ContextView context) {
         if (!held(context).contains(held)) {
-            transaction(context)
-                    .ifPresent(
-                            transaction -> transaction.registerSynchronization(new CallersReactiveTransaction(held)));
+            transaction(context).ifPresent(transaction -> {
+                transaction.registerSynchronization(new CallersReactiveTransaction(held));
+                held.permit().map(Release::new).ifPresent(transaction::registerSynchronization);
+            });
         }
     }
 
@@ -54,8 +53,16 @@ final class CallersReactiveTransaction implements TransactionSynchronization {
         return Mono.fromRunnable(() -> RejectedCommit.throwIfLost(held));
     }
 
-    @Override
-    public Mono<Void> afterCompletion(int status) {
-        return Mono.justOrEmpty(permit).flatMap(kept -> Mono.fromFuture(kept.release(), true));
+    /** Runs before the {@code AFTER_COMMIT} listeners. */
+    private record Release(Permit permit) implements TransactionSynchronization, PriorityOrdered {
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public Mono<Void> afterCompletion(int status) {
+            return Mono.fromFuture(permit::release, true);
+        }
     }
 }

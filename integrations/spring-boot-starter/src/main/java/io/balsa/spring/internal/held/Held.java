@@ -7,7 +7,6 @@ import io.balsa.lock.LockLostException.Outcome;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /** A lock or a leadership under which methods run. Thread-safe. */
 public interface Held {
@@ -79,11 +78,4 @@ public interface Held {
 
     /** Keeps the lock or leadership for one more call, until the permit is released. Empty if it is too late for that. */
     Optional<Permit> permit();
-
-    /** Keeps the lock or leadership until the future is completed too, unless it is too late for that. */
-    // If the release fails, the lock expires after its TTL.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    default void keepFor(CompletionStage<?> work) {
-        permit().ifPresent(permit -> work.whenComplete((value, failure) -> permit.release()));
-    }
 }

@@ -35,13 +35,13 @@ public final class HeldByThread {
     /** The lock of this key, if the calling thread runs under it, or its transaction keeps it. */
     public static Optional<Held> find(String key) {
         Optional<Held> running = find(key, all());
-        return running.isPresent() || !HAS_TRANSACTIONS ? running : CallersTransaction.find(key);
+        return running.isPresent() || !HAS_TRANSACTIONS ? running : CallersTransaction.findAnnotated(key);
     }
 
     /** Like {@link #find(String)}, including a lock of {@code withLock} that the calling thread's transaction keeps. */
     public static Optional<Held> find(String key, DistributedLock locks) {
         Optional<Held> annotated = find(key);
-        return annotated.isPresent() || !HAS_TRANSACTIONS ? annotated : WithLockTransactions.find(locks, key);
+        return annotated.isPresent() || !HAS_TRANSACTIONS ? annotated : CallersTransaction.find(locks, key);
     }
 
     /** The lock of this key among those of a caller. */
@@ -78,7 +78,7 @@ public final class HeldByThread {
     /** Keeps a lock until the present transaction of the calling thread ends, if there is one. */
     public static void keepForTransaction(Held held) {
         if (HAS_TRANSACTIONS) {
-            CallersTransaction.keep(held);
+            CallersTransaction.keep(held, true);
         }
     }
 

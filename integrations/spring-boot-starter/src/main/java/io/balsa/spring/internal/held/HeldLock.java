@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The locks of one call of a method with {@link BalsaLock}. They are released after that call and all its permits. Thread-safe. */
+/**
+ * The locks of one call of a method with {@link BalsaLock}, or of {@code withLock}. They are released after that
+ * call and all its permits. Thread-safe.
+ */
 public final class HeldLock implements Held, AutoCloseable {
     private final CallKeys keys;
     private final HeldLocks acquired;

@@ -53,6 +53,7 @@ import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttribu
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -418,6 +419,29 @@ class NonBlockingLockTest extends OneNodeTest {
         Mono<LockLease> lost = work.mono(ReactiveCurrentLock::lease).doOnNext(NonBlockingLockTest::takeAway);
         assertFails(transaction.transactional(lost).toFuture(), LockLostException.class);
         assertThat(commits.all).hasValue(1);
+    }
+
+    @Test
+    void aReactiveTransactionReleasesItsLockBeforeItsAfterCommitListeners() {
+        List<Boolean> isLocked = new ArrayList<>();
+        TransactionSynchronization listener = new TransactionSynchronization() {
+            @Override
+            public Mono<Void> afterCommit() {
+                return Mono.fromRunnable(() -> isLocked.add(locks.isLocked("a")));
+            }
+
+            /** Spring calls the listeners from here. */
+            @Override
+            public Mono<Void> afterCompletion(int status) {
+                return afterCommit();
+            }
+        };
+        TransactionalOperator.create(new Commits())
+                .transactional(TransactionSynchronizationManager.forCurrentTransaction()
+                        .doOnNext(transaction -> transaction.registerSynchronization(listener))
+                        .then(work.token()))
+                .block();
+        assertThat(isLocked).containsExactly(true, false);
     }
 
     @Test

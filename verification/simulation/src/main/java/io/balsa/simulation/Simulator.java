@@ -44,6 +44,9 @@ public final class Simulator {
     /** After this time without faults, no earlier message is in flight any more. */
     private static final long LAST_REPLAYS_NANOS = 5_000 * NANOS_PER_MILLI;
 
+    /** In one of so many seeds, the servers take a snapshot on close, as groups do and coordination nodes do not. */
+    private static final int SEEDS_PER_CLOSES = 4;
+
     private static final int SEEDS_PER_BANK = 8;
     private static final long STABLE_NANOS = 2_000 * NANOS_PER_MILLI;
     private static final long BUSY_NANOS = 10_000 * NANOS_PER_MILLI;
@@ -113,6 +116,9 @@ public final class Simulator {
     }
 
     private void play() {
+        if (Math.floorMod(seed, SEEDS_PER_CLOSES) == 2) {
+            cluster.nemesis().allowCloses();
+        }
         cluster.nodes().forEach(SimulatedNode::start);
         clients.begin();
         cluster.nemesis().begin(clients);
@@ -249,7 +255,7 @@ public final class Simulator {
     }
 
     private void revive(SimulatedNode node) {
-        if (node.disk().isFailing()) {
+        if (node.disk().isFailing() || node.isClosing()) {
             node.kill();
         }
         node.resume();

@@ -63,6 +63,24 @@ class SimulatorTest {
 
     @Test
     @Tag("slow")
+    void serversCloseWithASnapshot() {
+        List<String> closes = new ArrayList<>();
+        SimulationOptions kills =
+                SimulationOptions.builder().faults(Set.of(Fault.KILL)).build();
+
+        for (long seed = 2; seed < 40 && closes.isEmpty(); seed += 4) {
+            SimulationResult result = Simulator.run(seed, kills, line -> {
+                if (line.contains("has its last snapshot at index")) {
+                    closes.add(line);
+                }
+            });
+            assertThat(result.violation()).isEmpty();
+        }
+        assertThat(closes).isNotEmpty();
+    }
+
+    @Test
+    @Tag("slow")
     void aTraceBeginsWithLinesThatFitATerminal() {
         for (long seed = 1; seed <= 30; seed++) {
             List<String> lines = new ArrayList<>();

@@ -31,6 +31,9 @@ public final class Nemesis {
     /** Null if the clients have no faults. */
     private Clients clients;
 
+    /** Present if processes may close instead of being killed. */
+    private Optional<SplittableRandom> closes = Optional.empty();
+
     private boolean calm;
     /** The servers whose disks have been damaged. */
     private final Set<NodeId> disksAtFault = new HashSet<>();
@@ -65,6 +68,17 @@ public final class Nemesis {
                 default -> kinds.add(kind);
             }
         }
+    }
+
+    /** Turns three in four kills into a close with a snapshot. Call this before any process starts. */
+    public void allowCloses() {
+        if (kinds.contains(Fault.KILL)) {
+            closes = Optional.of(world.random("closes"));
+        }
+    }
+
+    boolean closes() {
+        return closes.isPresent();
     }
 
     public void begin(Clients begun) {
@@ -280,6 +294,10 @@ public final class Nemesis {
         }
         if (fault == Fault.POWER_LOSS_WHILE_WRITING) {
             node.losePowerWhileWriting(random.nextInt(1, 8));
+            return true;
+        }
+        if (fault == Fault.KILL && closes.filter(draw -> draw.nextInt(4) > 0).isPresent()) {
+            node.close(() -> restartLater(node));
             return true;
         }
         if (fault == Fault.KILL) {

@@ -7,6 +7,8 @@ import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.PeerDirectory;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.state.hosted.CloseBudget;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -248,6 +250,40 @@ public final class SimulatedNode {
         }
     }
 
+    /**
+     * Takes the snapshot of a node that closes, and then ends the process, at the latest after the time for that
+     * snapshot. Other faults may strike meanwhile. A state that has no such snapshot is killed.
+     *
+     * @param then runs after the end, unless something else has ended the process first
+     */
+    void close(Runnable then) {
+        Incarnation process = running.orElseThrow();
+        Runnable end = () -> {
+            if (!process.gone) {
+                kill();
+                then.run();
+            }
+        };
+        if (!(process.machine instanceof HostedMachine)) {
+            end.run();
+            return;
+        }
+        note("closes");
+        process.isClosing = true;
+        world.after(CloseBudget.LIMIT.toNanos(), end);
+        whenAwake(process, () -> {
+            CompletableFuture<?> unused = process.node.takeLastSnapshot().whenComplete((index, failure) -> {
+                note(failure == null ? "has its last snapshot at index " + index : "has no last snapshot");
+                world.after(MICRO, end);
+            });
+        });
+    }
+
+    /** Whether the process still runs, but will end by itself. */
+    public boolean isClosing() {
+        return running.filter(process -> process.isClosing).isPresent();
+    }
+
     private void exit() {
         end();
         diskInUse().endProcess();
@@ -458,6 +494,7 @@ public final class SimulatedNode {
         private RaftService service;
         private boolean gone;
         private boolean begun;
+        private boolean isClosing;
         /**
          * Whether a thread of the network is running. It holds monitors that other threads need, so it must not block
          * while they continue.
@@ -468,10 +505,10 @@ public final class SimulatedNode {
 
         Incarnation(int number) {
             name = nameOf(index) + "." + number;
-            machine = new WatchedMachine(
-                    cluster,
-                    SimulatedNode.this,
-                    cluster.options().stateMachine().get());
+            StateMachine state = cluster.options().stateMachine().get();
+            machine = cluster.nemesis().closes() && !(state instanceof StoredMachine || state instanceof EmbeddingMachine)
+                    ? new WatchedMachine.SavedOnClose(cluster, SimulatedNode.this, state)
+                    : new WatchedMachine(cluster, SimulatedNode.this, state);
         }
 
         void begin() {

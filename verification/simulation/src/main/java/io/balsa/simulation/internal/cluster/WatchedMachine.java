@@ -1,6 +1,7 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The state machine of one process. It reports to the {@link Ledger}. */
-final class WatchedMachine implements StateMachine {
+class WatchedMachine implements StateMachine {
     private final Cluster cluster;
     private final SimulatedNode node;
     private final StateMachine machine;
@@ -58,5 +59,17 @@ final class WatchedMachine implements StateMachine {
     public void restore(InputStream input) throws IOException {
         machine.restore(input);
         cluster.ledger().restored(node, machine);
+    }
+
+    /** The same for a node that takes a snapshot when it closes, as the member of a group does. */
+    static final class SavedOnClose extends WatchedMachine implements HostedMachine {
+        SavedOnClose(Cluster cluster, SimulatedNode node, StateMachine machine) {
+            super(cluster, node, machine);
+        }
+
+        @Override
+        public boolean snapshotsOnClose() {
+            return true;
+        }
     }
 }

@@ -85,9 +85,9 @@ public final class SimulatedSnapshotFiles {
         }
     }
 
-    void deleteOlder() {
+    void deleteOlderExcept(long kept) {
         if (!published.isEmpty()) {
-            published.headMap(published.lastKey(), false).clear();
+            published.headMap(published.lastKey(), false).keySet().removeIf(index -> index != kept);
         }
     }
 

@@ -119,7 +119,12 @@ public final class SimulatedSnapshotStorage implements SnapshotStorage {
 
     @Override
     public void deleteOlder() {
-        files.deleteOlder();
+        deleteOlderExcept(-1);
+    }
+
+    @Override
+    public void deleteOlderExcept(long index) {
+        files.deleteOlderExcept(index);
     }
 
     @Override

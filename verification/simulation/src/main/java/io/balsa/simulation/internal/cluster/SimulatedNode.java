@@ -506,9 +506,10 @@ public final class SimulatedNode {
         Incarnation(int number) {
             name = nameOf(index) + "." + number;
             StateMachine state = cluster.options().stateMachine().get();
-            machine = cluster.nemesis().closes() && !(state instanceof StoredMachine || state instanceof EmbeddingMachine)
-                    ? new WatchedMachine.SavedOnClose(cluster, SimulatedNode.this, state)
-                    : new WatchedMachine(cluster, SimulatedNode.this, state);
+            machine =
+                    cluster.nemesis().closes() && !(state instanceof StoredMachine || state instanceof EmbeddingMachine)
+                            ? new WatchedMachine.SavedOnClose(cluster, SimulatedNode.this, state)
+                            : new WatchedMachine(cluster, SimulatedNode.this, state);
         }
 
         void begin() {

@@ -77,6 +77,28 @@ class LockRunGuardIT {
         }
     }
 
+    /** Ctrl-Z stops the foreground process group, which timeout(1) has left. */
+    @Test
+    void aJobLivesThroughAShortFreezeOfBalsaAndIsKilledBeforeItsLeaseExpires() throws IOException {
+        String job = "(setsid sh worker.sh &); exec timeout 1h sh worker.sh";
+        try (JarProcess holder = lockRun(cluster, List.of(), "--ttl", "8s", "--", "sh", "-c", job)) {
+            awaitWorkers(2);
+            long firstExpiry = expiryMillis(cluster);
+            holder.signal("STOP");
+            holder.signal("CONT");
+            // The third renewal comes after the guard's first deadline.
+            await().atMost(JarProcess.PATIENCE).until(() -> expiryMillis(cluster) > firstExpiry + 7_500);
+            assertThat(workers).allMatch(worker -> worker.info().command().isPresent());
+
+            holder.signal("STOP");
+            acquire(cluster);
+            assertThat(workers).noneMatch(LockRunGuardIT::canRun);
+            await().untilAsserted(this::assertThatNoWorkerRuns);
+            holder.signal("CONT");
+            assertThat(holder.awaitEnd().exitCode()).isEqualTo(93);
+        }
+    }
+
     @Test
     void aJobThatSurvivesTheHangUpOfItsTerminalIsKilled() throws IOException {
         Host.requireCommand("script");
@@ -174,6 +196,16 @@ class LockRunGuardIT {
     /** A zombie has no executable any more. */
     private void assertThatNoWorkerRuns() {
         assertThat(workers).noneMatch(worker -> worker.info().command().isPresent());
+    }
+
+    /** The guard first stops the processes that it knows, and kills them after its search for others. */
+    private static boolean canRun(ProcessHandle worker) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + worker.pid() + "/status")).stream()
+                    .anyMatch(line -> line.matches("State:\\s+[RSD].*"));
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
     private long expiryMillis(JarCluster target) {

@@ -155,15 +155,15 @@ class LockRunIT {
 
     @Test
     @Tag("case-75")
-    void aCommandThatEndsByItselfAfterTheLockWasLostDoesNotCountAsDone() throws IOException {
+    void aCommandThatEndsWhileItsHolderIsPausedTooLongDoesNotCountAsDone() throws IOException {
         Path end = directory.resolve("end");
         try (JarProcess holder =
                 lockRun("k", "10s", "echo self=$$; while [ ! -e end ]; do sleep 0.1; done; echo ending")) {
             long self = pid(holder, "self=");
             holder.signal("STOP");
-            cluster.cli("lock", "acquire", "k", "--ttl", "1m", "--wait", "30s").succeeded();
             Files.createFile(end);
             holder.awaitLine("ending"::equals);
+            cluster.cli("lock", "acquire", "k", "--ttl", "1m", "--wait", "30s").succeeded();
             holder.signal("CONT");
             assertThat(holder.awaitEnd().exitCode()).isEqualTo(93);
             awaitEnd(self);

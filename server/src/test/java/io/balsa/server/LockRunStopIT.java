@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -193,9 +194,9 @@ class LockRunStopIT {
         }
     }
 
-    /** A scan reads at least one file per process. */
+    /** Following the job lists the processes, and reads only the files of new ones. */
     @Test
-    void anIdleJobCausesNoScans() throws IOException {
+    void theProcessesOfAnIdleJobAreNotReadAgain() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/self/io")), "the kernel does not count a process's reads");
         String job = "for each in $(seq 300); do sleep 600 & done; echo worker=$$; wait";
         try (JarProcess holder = lockRun(job)) {
@@ -304,6 +305,128 @@ class LockRunStopIT {
         }
     }
 
+    /** Perl writes its title over its environment, and the signal takes its parent away. */
+    @Test
+    void aWorkerThatSetsItsTitleKeepsTheLockAfterASignalToTheGroup() throws IOException {
+        Host.requireCommand("perl");
+        Files.writeString(
+                directory.resolve("worker.pl"),
+                """
+                $0 = 'worker';
+                $SIG{TERM} = sub { select undef, undef, undef, 0.05 until -e 'clean'; exit };
+                syswrite STDOUT, "worker=$$\\n";
+                sleep 600;
+                """);
+        try (JarProcess holder = lockRun(List.of("setsid"), "200ms", "perl worker.pl; :")) {
+            ProcessHandle worker = awaitWorker(holder);
+            awaitRenewal();
+            assertThat(Host.succeeds("sh", "-c", "kill -s TERM -- -" + holder.pid()))
+                    .isTrue();
+            awaitNote(holder);
+            assertThat(holder.err()).contains(WAITING + worker.pid());
+            assertThat(isHeld()).isTrue();
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(143);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SEGV, 139, sh worker.sh", "ABRT, 134, setsid sh worker.sh", "PIPE, 141, (sh worker.sh &); sleep 600"})
+    void aCommandThatCrashesStopsItsStep(String signal, int exitCode, String step) throws IOException {
+        try (JarProcess holder = lockRun("ulimit -c 0; echo self=$$; " + step + "; :")) {
+            awaitWorker(holder);
+            if (step.startsWith("setsid")) {
+                // Only a search before the crash shows that the step was still in the tree.
+                awaitRenewal();
+            }
+            assertThat(Host.succeeds(
+                            "sh",
+                            "-c",
+                            "kill -s " + signal + " "
+                                    + awaitProcess(holder, "self=").pid()))
+                    .isTrue();
+            awaitCleaning(holder);
+            assertThat(isHeld()).isTrue();
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(exitCode);
+            assertThat(log()).containsExactly("cleaning after TERM", "done");
+        }
+    }
+
+    @Test
+    void anExitCodeAloneSparesADaemonThatHasLeftTheTreeAndTheSession() throws IOException {
+        String job = "(setsid sh worker.sh &); sleep 600 & h=$!; until [ -e end ]; do sleep 0.05; done;"
+                + " kill $h; wait $h";
+        try (JarProcess holder = lockRun(job)) {
+            ProcessHandle daemon = awaitWorker(holder);
+            Files.createFile(directory.resolve("end"));
+            assertThatItIsSpared(daemon, holder, 143);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "HUP"})
+    void exitCodeZeroSparesAServiceThatTheCleanupHasStarted(String signal) throws IOException {
+        try (JarProcess holder = lockRun(List.of("env", "--default-signal=HUP"), "5m", restartingJob(0))) {
+            holder.awaitLine("up"::equals);
+            holder.signal(signal);
+            ProcessHandle service = awaitWorker(holder);
+            Files.createFile(directory.resolve("end"));
+            assertThatItIsSpared(service, holder, signal.equals("HUP") ? 129 : 0);
+        }
+    }
+
+    @Test
+    void anotherExitCodeStopsAServiceThatTheCleanupHasStarted() throws IOException {
+        try (JarProcess holder = lockRun(restartingJob(1))) {
+            holder.awaitLine("up"::equals);
+            holder.signal("TERM");
+            awaitWorker(holder);
+            Files.createFile(directory.resolve("end"));
+            awaitCleaning(holder);
+            assertThat(finishCleaning(holder).exitCode()).isEqualTo(1);
+        }
+    }
+
+    /** The cleanup outlasts the lease, which shows that the guard leaves it its time after a forced release. */
+    @Test
+    void aLostLockKillsAServiceThatTheCleanupHasStarted() throws IOException {
+        String job = restartingJob(0).replace("exit 0", "sleep 5; echo cleaned; exit 0");
+        Files.createFile(directory.resolve("end"));
+        try (JarProcess holder = lockRun(List.of(), "5s", "8s", job)) {
+            holder.awaitLine("up"::equals);
+            cluster.cli("lock", "release", (String) show().get("lease")).succeeded();
+            ProcessHandle service = awaitWorker(holder);
+            assertThat(holder.awaitEnd().exitCode()).isEqualTo(93);
+            assertThat(holder.out()).contains("cleaned");
+            assertThat(service.info().command()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSignalStopsADaemonThatBeganBeforeIt() throws IOException {
+        try (JarProcess holder = lockRun("trap 'exit 0' TERM; (setsid sh worker.sh &); sleep 600 & wait")) {
+            awaitWorker(holder);
+            awaitRenewal();
+            holder.signal("TERM");
+            awaitCleaning(holder);
+            assertThat(isHeld()).isTrue();
+            assertThat(finishCleaning(holder).exitCode()).isZero();
+        }
+    }
+
+    /** After SIGTERM, it starts the worker as a service, and exits when the file {@code end} exists. */
+    private static String restartingJob(int exitCode) {
+        return "trap 'setsid sh worker.sh & until [ -e end ]; do sleep 0.05; done; exit " + exitCode + "' TERM;"
+                + " echo up; while :; do sleep 0.05; done";
+    }
+
+    private void assertThatItIsSpared(ProcessHandle daemon, JarProcess holder, int exitCode) {
+        await().until(() -> !log().isEmpty() || !holder.isAlive());
+        assertThat(log()).isEmpty();
+        assertThat(holder.awaitEnd().exitCode()).isEqualTo(exitCode);
+        assertThat(isHeld()).isFalse();
+        assertThat(daemon.info().command()).isPresent();
+    }
+
     /** The first process of this container reaps no orphans, so the worker stays as a zombie. */
     @Test
     void aZombieCountsAsExited() {
@@ -324,20 +447,30 @@ class LockRunStopIT {
     }
 
     private JarProcess lockRun(List<String> wrapper, String killAfter, String job) {
+        return lockRun(wrapper, "10s", killAfter, job);
+    }
+
+    private JarProcess lockRun(List<String> wrapper, String ttl, String killAfter, String job) {
         // The worker's standard error is discarded, so that the test sees only Balsa's.
         String script = "exec 3>&1 2>/dev/null; " + job;
         return JarProcess.start(
                 directory,
                 Map.of("BALSA_CLUSTER", cluster.addresses()),
                 wrapper,
-                List.of("lock", "run", lock, "--ttl", "10s", "--kill-after", killAfter, "--", "sh", "-c", script));
+                List.of("lock", "run", lock, "--ttl", ttl, "--kill-after", killAfter, "--", "sh", "-c", script));
     }
 
     private ProcessHandle awaitWorker(JarProcess holder) {
-        String line = holder.awaitLine(printed -> printed.startsWith("worker="));
+        return awaitProcess(holder, "worker=");
+    }
+
+    private ProcessHandle awaitProcess(JarProcess holder, String prefix) {
+        String line = holder.awaitLine(printed -> printed.startsWith(prefix));
         ProcessHandle.of(holder.pid()).orElseThrow().descendants().forEach(started::add);
-        return ProcessHandle.of(Long.parseLong(line.substring("worker=".length())))
+        ProcessHandle process = ProcessHandle.of(Long.parseLong(line.substring(prefix.length())))
                 .orElseThrow();
+        started.add(process);
+        return process;
     }
 
     private void awaitCleaning(JarProcess holder) {

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -33,11 +34,9 @@ final class ChildProcess implements AutoCloseable {
     private static final Duration GROUP_SIGNAL_DELAY = Duration.ofMillis(500);
     private static final Signals.Signal TERM = new Signals.Signal("TERM", 15);
 
-    /** The exit codes of a command that was stopped by SIGHUP, SIGINT, SIGKILL or SIGTERM. */
-    private static final Set<Integer> STOPPED_CODES = Set.of(129, 130, 137, 143);
-
     private final Process process;
     private final JobProcesses job;
+    private final StopScope scope;
 
     /** The last request to stop; null before the first. Guarded by this. */
     private Stop stop;
@@ -75,6 +74,7 @@ final class ChildProcess implements AutoCloseable {
     private ChildProcess(Process process, JobProcesses job) {
         this.process = process;
         this.job = job;
+        this.scope = new StopScope(process.pid(), job::isInTree);
     }
 
     /**
@@ -130,6 +130,7 @@ final class ChildProcess implements AutoCloseable {
             return;
         }
         List<ProcessHandle> all = job.find();
+        scope.onSignal(all);
         List<ProcessHandle> command = JobProcesses.running(List.of(process.toHandle()));
         if (stop == null && command.isEmpty()) {
             // The signal stopped the command before it was forwarded, so it was sent to the whole group.
@@ -183,16 +184,18 @@ final class ChildProcess implements AutoCloseable {
     /** Waits for the command. Returns its exit code, or 128 plus the number of the signal that ended it. */
     int await() throws InterruptedException {
         // A signal to the whole group may stop the command first, and then only an earlier search knows its
-        // descendants.
-        while (!job.findsOrphans() && !process.waitFor(SEARCH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-            job.find();
+        // descendants. Most jobs start their workers at once, so the first searches come sooner.
+        long pauseMillis = POLL_MILLIS;
+        while (!process.waitFor(pauseMillis, TimeUnit.MILLISECONDS)) {
+            job.follow();
+            pauseMillis = Math.min(2 * pauseMillis, SEARCH_INTERVAL.toMillis());
         }
         return process.waitFor();
     }
 
     /**
      * After the command has exited, signals the job's other processes and waits for them. Like the command, they may
-     * take any time. If the job was never told to stop, they are left alone.
+     * take any time. The daemons that {@link StopScope} spares are left alone.
      *
      * @param grace how long they get no signal from here if they may have one already
      * @param isCancelled ends the wait
@@ -200,8 +203,11 @@ final class ChildProcess implements AutoCloseable {
      */
     void awaitSurvivors(Duration grace, BooleanSupplier isCancelled, Consumer<String> onDelay)
             throws InterruptedException {
+        List<ProcessHandle> all = job.find();
+        // The scope must see the tree as the command has left it.
+        mustExit(all);
         // A signal to the whole group may stop the command before this JVM has handled its own copy.
-        awaitExit(job.find(), GROUP_SIGNAL_DELAY, this::isToldToStop);
+        awaitExit(all, GROUP_SIGNAL_DELAY, scope::isToldToStop);
         long beganNanos = System.nanoTime();
         boolean isNoted = false;
         while (!isCancelled.getAsBoolean()) {
@@ -217,14 +223,13 @@ final class ChildProcess implements AutoCloseable {
         }
     }
 
-    private synchronized boolean isToldToStop() {
-        return stop != null || isTerminating;
+    private List<ProcessHandle> mustExit(List<ProcessHandle> all) {
+        return scope.select(all, process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue()));
     }
 
     /** Sends the signals that are due, and returns the processes to wait for. If there are none, the job is over. */
     private synchronized List<ProcessHandle> signalSurvivors(long exitNanos, Duration grace) {
-        boolean isStopped = isToldToStop() || STOPPED_CODES.contains(process.exitValue());
-        List<ProcessHandle> survivors = isStopped ? job.find() : List.of();
+        List<ProcessHandle> survivors = mustExit(job.find());
         if (survivors.isEmpty()) {
             isDetached = true;
             job.detach();
@@ -276,19 +281,34 @@ final class ChildProcess implements AutoCloseable {
                 || (signal.name().equals("INT") && ProcessStates.mayIgnoreInterrupt(survivor));
     }
 
+    /** Terminates the job. The caller must be the shutdown hook that the signal has started. */
+    void stopAfterHangUp(Duration grace) {
+        terminate(grace, () -> false, scope::onSignal);
+    }
+
     /**
-     * Sends SIGTERM to all processes of the job, and SIGKILL to those that outlast the grace period. Returns when they
-     * have exited.
+     * Terminates the whole job, and spares no daemon.
      *
      * @param isOverdue cuts the grace period short
      */
-    void terminate(Duration grace, BooleanSupplier isOverdue) {
+    void stopAfterLoss(Duration grace, BooleanSupplier isOverdue) {
+        terminate(grace, isOverdue, all -> scope.onLockLost());
+    }
+
+    /**
+     * Sends SIGTERM to all processes of the job, and SIGKILL to those that must exit and outlast the grace period.
+     * Returns when they have exited.
+     *
+     * @param cause tells the scope why, and gets the processes that run before the signal
+     */
+    private void terminate(Duration grace, BooleanSupplier isOverdue, Consumer<List<ProcessHandle>> cause) {
         List<ProcessHandle> remaining;
         synchronized (this) {
             if (isDetached) {
                 return;
             }
             remaining = job.find();
+            cause.accept(remaining);
             if (!isTerminating) {
                 isTerminating = true;
                 send(TERM, remaining);
@@ -302,19 +322,19 @@ final class ChildProcess implements AutoCloseable {
                 if (mustKill.getAsBoolean()) {
                     break;
                 }
-                remaining = job.find();
+                remaining = mustExit(job.find());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        job.kill();
+        job.kill(this::mustExit);
     }
 
     /** Kills the job, unless {@link #awaitSurvivors} has found it to be over. */
     @Override
     public synchronized void close() {
         if (!isDetached) {
-            job.kill();
+            job.kill(all -> all);
         }
     }
 

@@ -3,16 +3,19 @@ package io.balsa.server.command;
 import io.balsa.raft.internal.base.logging.Log;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 
 /**
- * A shell that kills a job when its pipe from this process closes, which also happens if this process gets SIGKILL.
+ * A shell that kills a job when this process can't. It acts when its pipe from this process closes, as after SIGKILL,
+ * or when its deadline passes, as after Ctrl-Z.
  *
  * <p>It finds the job's processes by the rule of {@link JobProcesses}. Until then it only waits for input.
  */
@@ -20,7 +23,13 @@ final class JobGuard {
     private static final Log LOG = Log.of(JobGuard.class);
     private static final long EXIT_TIMEOUT_MILLIS = 1_000;
 
+    /** Two readings of the same deadline differ by less than this. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(10);
+
     private final Process shell;
+
+    /** The deadline that the shell knows, on the scale of {@link System#nanoTime}. Guarded by this. */
+    private Duration deadline = Duration.ofNanos(Long.MIN_VALUE);
 
     private JobGuard(Process shell) {
         this.shell = shell;
@@ -53,20 +62,39 @@ final class JobGuard {
         }
         JobGuard guard = new JobGuard(builder.start());
         guard.send(mark + (usesProc ? " proc" : ""));
-        if (guard.shell.getInputStream().read() < 0) {
+        if (guard.shell.inputReader().readLine() == null) {
             throw new IOException("/bin/sh exited at once");
         }
         return guard;
     }
 
-    /** Replaces the list of processes that belong to the job even if they lack its variable. */
-    void track(Collection<ProcessHandle> processes) {
-        send(processes.stream()
-                .map(each -> each.pid() + ":"
-                        + ProcessStates.stat(each.pid())
-                                .map(ProcessStates.Stat::startTicks)
-                                .orElse(-1L))
-                .collect(Collectors.joining(" ")));
+    /** Replaces the processes that belong to the job even if they lack its variable. Each has its start in ticks. */
+    void track(Map<ProcessHandle, Long> processes) {
+        StringBuilder line = new StringBuilder("known");
+        processes.forEach((process, ticks) ->
+                line.append(' ').append(process.pid()).append(':').append(ticks));
+        send(line.toString());
+    }
+
+    /** Sets the deadline, unless the shell has a later one. */
+    synchronized void extendDeadline(Supplier<Duration> timeLeft) {
+        // The clock is read first, so that a pause of this thread is not taken for an extension.
+        Duration now = Duration.ofNanos(System.nanoTime());
+        Duration left = timeLeft.get();
+        if (!left.isNegative() && now.plus(left).compareTo(deadline.plus(CLOCK_TOLERANCE)) > 0) {
+            deadline = now.plus(left);
+            send("deadline " + BigDecimal.valueOf(left.toMillis(), 3));
+        }
+    }
+
+    /** Whether the deadline has passed, so that the shell has begun to kill the job. */
+    boolean hasExpired() {
+        try {
+            return shell.inputReader().ready();
+        } catch (IOException e) {
+            LOG.debug("the job's guard has exited", e);
+            return false;
+        }
     }
 
     private synchronized void send(String line) {
@@ -90,7 +118,7 @@ final class JobGuard {
 
     /** Stops the guard, and leaves the job alone. */
     void dismiss() {
-        shell.destroyForcibly();
+        send("dismiss");
         awaitExit();
     }
 

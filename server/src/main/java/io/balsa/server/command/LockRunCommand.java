@@ -45,7 +45,6 @@ import picocli.CommandLine.Parameters;
         })
 final class LockRunCommand extends ClusterCommand {
     private static final Log LOG = Log.of(LockRunCommand.class);
-    private static final long MAX_WATCH_MILLIS = 1_000;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Lock name.")
     private String name;
@@ -120,27 +119,37 @@ final class LockRunCommand extends ClusterCommand {
 
     private int runUnder(LockLease lease, StoppableWait wait) throws InterruptedException {
         StopSchedule schedule = StopSchedule.of(ttl, killAfter);
-        // It starts before the command, which may use up all processes that the system allows.
-        Thread watcher = DaemonThreads.create("balsa-lock-run-watch", () -> stopBeforeExpiry(lease, schedule));
+        // It is added before the command starts, so that no SIGHUP finds a job without it.
+        Thread hook = new Thread(() -> child().ifPresent(this::stopAtShutdown), "balsa-lock-run-hook");
         try (lease) {
+            Runtime.getRuntime().addShutdownHook(hook);
             // A late grant may have so little time left that the job would be stopped at once.
             if (lease.remaining().compareTo(ttl.dividedBy(2)) < 0 && !lease.renew(ttl)) {
                 output.note("lock '" + name + "' was lost before the command started");
                 return ExitCode.LOCK_LOST.code();
             }
             lease.onLost(Urgent.task(() -> isLost.complete(true)));
-            Optional<ChildProcess> started = start(lease, wait, watcher);
+            JobProcesses job = new JobProcesses(ProcessStates.hasProc(), this::tellOfMissingGuard);
+            job.extendDeadline(() -> schedule.untilKill(lease));
+            // It starts before the command, which may use up all processes that the system allows.
+            Thread watcher = DaemonThreads.create("balsa-lock-run-watch", () -> stopBeforeExpiry(lease, schedule, job));
+            Optional<ChildProcess> started = start(lease, wait, watcher, job);
             if (started.isEmpty()) {
+                job.detach();
                 return notRun(wait);
             }
             int exitCode;
             try (ChildProcess running = started.get()) {
-                exitCode = await(running, () -> expiresWithin(lease, schedule.killLead()));
+                exitCode = await(running);
                 if (!isLost.complete(false)) {
                     watcher.join();
                     Log.queue().flush();
                     return ExitCode.LOCK_LOST.code();
                 }
+            }
+            if (job.hasExpired()) {
+                output.note("lock '" + name + "' was not renewed in time, so the command was killed");
+                return ExitCode.LOCK_LOST.code();
             }
             if (!isHeldToTheEnd(lease)) {
                 output.note("lock '" + name + "' was lost before the command ended");
@@ -149,25 +158,20 @@ final class LockRunCommand extends ClusterCommand {
             return exitCode;
         } finally {
             isLost.complete(false);
-        }
-    }
-
-    private int await(ChildProcess running, BooleanSupplier isOverdue) throws InterruptedException {
-        Thread hook = new Thread(() -> stopAtShutdown(running, isOverdue), "balsa-lock-run-hook");
-        Runtime.getRuntime().addShutdownHook(hook);
-        try {
-            Orphans.reapIfFirstProcess(running.pid(), output);
-            int exitCode = running.await();
-            running.awaitSurvivors(killAfter, isLost::isDone, this::tellOfSurvivors);
-            return exitCode;
-        } finally {
             removeUnlessShuttingDown(hook);
         }
     }
 
+    private int await(ChildProcess running) throws InterruptedException {
+        Orphans.reapIfFirstProcess(running.pid(), output);
+        int exitCode = running.await();
+        running.awaitSurvivors(killAfter, isLost::isDone, this::tellOfSurvivors);
+        return exitCode;
+    }
+
     /** After SIGHUP, the JVM halts when this returns. */
-    private void stopAtShutdown(ChildProcess running, BooleanSupplier isOverdue) {
-        running.terminate(killAfter, isOverdue);
+    private void stopAtShutdown(ChildProcess running) {
+        running.stopAfterHangUp(killAfter);
         try {
             if (!finished.await(cluster.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("lock '{}' is left to expire", name);
@@ -177,24 +181,24 @@ final class LockRunCommand extends ClusterCommand {
         }
     }
 
-    private void stopBeforeExpiry(LockLease lease, StopSchedule schedule) {
+    private void stopBeforeExpiry(LockLease lease, StopSchedule schedule, JobProcesses job) {
         while (!isLost.isDone()) {
-            Duration untilTerm = lease.remaining().minus(schedule.termLead());
-            if (untilTerm.isNegative()) {
+            job.extendDeadline(() -> schedule.untilKill(lease));
+            Duration interval = schedule.checkInterval(ttl, lease.remaining());
+            if (interval.isNegative()) {
                 isLost.complete(true);
             } else {
-                awaitLoss(untilTerm);
+                awaitLoss(interval);
             }
         }
         if (isLost.join()) {
-            child().ifPresent(running -> stop(running, lease, schedule));
+            child().ifPresent(running -> stop(running, lease, schedule, job));
         }
     }
 
     private void awaitLoss(Duration timeout) {
         try {
-            // The lease counts the time for which the machine was suspended, and this wait does not.
-            isLost.get(Math.min(timeout.toMillis() + 1, MAX_WATCH_MILLIS), TimeUnit.MILLISECONDS);
+            isLost.get(timeout.toMillis() + 1, TimeUnit.MILLISECONDS);
         } catch (TimeoutException stillHeld) {
             // The caller checks the lease again.
         } catch (InterruptedException | ExecutionException e) {
@@ -202,7 +206,7 @@ final class LockRunCommand extends ClusterCommand {
         }
     }
 
-    private void stop(ChildProcess running, LockLease lease, StopSchedule schedule) {
+    private void stop(ChildProcess running, LockLease lease, StopSchedule schedule, JobProcesses job) {
         boolean isHeld = lease.isValid();
         String note =
                 "lock '" + name + (isHeld ? "' could not be renewed in time" : "' was lost") + "; ending the command";
@@ -210,11 +214,15 @@ final class LockRunCommand extends ClusterCommand {
         Log.queue().offer(() -> output.note(note), 0);
         // A forced release leaves no expiry to beat, so the job keeps its time to clean up.
         boolean isRevoked = !isHeld && lease.renewed().compareTo(ttl.minus(ttl.dividedBy(3))) < 0;
-        running.terminate(killAfter, () -> !isRevoked && expiresWithin(lease, schedule.killLead()));
-    }
-
-    private static boolean expiresWithin(LockLease lease, Duration time) {
-        return lease.remaining().compareTo(time) <= 0;
+        if (isRevoked) {
+            job.extendDeadline(() -> killAfter);
+        }
+        BooleanSupplier isOverdue = () -> {
+            // A late renewal still gives the cleanup more time.
+            job.extendDeadline(() -> schedule.untilKill(lease));
+            return !isRevoked && schedule.untilKill(lease).isNegative();
+        };
+        running.stopAfterLoss(killAfter, isOverdue);
     }
 
     private void tellOfSurvivors(String ids) {
@@ -232,19 +240,19 @@ final class LockRunCommand extends ClusterCommand {
         }
     }
 
-    private synchronized Optional<ChildProcess> start(LockLease lease, StoppableWait wait, Thread watcher) {
+    private synchronized Optional<ChildProcess> start(
+            LockLease lease, StoppableWait wait, Thread watcher, JobProcesses job) {
         if (wait.end().isEmpty()) {
             watcher.start();
             Map<String, String> environment =
                     Map.of("BALSA_LOCK_NAME", name, "BALSA_LOCK_TOKEN", Long.toString(lease.token()));
-            JobProcesses job = new JobProcesses(ProcessStates.hasProc(), this::tellOfMissingGuard);
             child = Optional.of(ChildProcess.start(command, environment, job));
         }
         return child;
     }
 
     private void tellOfMissingGuard(String reason) {
-        String note = "if balsa is killed, the command will run on without its lock: " + reason;
+        String note = "if balsa is killed or frozen, the command will run on without its lock: " + reason;
         Log.queue().offer(() -> output.note(note), 0);
     }
 

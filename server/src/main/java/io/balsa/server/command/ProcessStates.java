@@ -1,12 +1,17 @@
 package io.balsa.server.command;
 
 import io.balsa.raft.internal.platform.files.PlatformFiles;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -19,9 +24,18 @@ final class ProcessStates {
     /**
      * A process's line in {@code /proc/PID/stat}.
      *
-     * @param startTicks when it started, in clock ticks since the boot
+     * @param startTicks when it started, in hundredths of a second since the boot
+     * @param isThread whether the ID belongs to a further thread of a process
      */
-    record Stat(long pid, long parent, boolean hasMainThreadExited, int threads, long startTicks) {}
+    record Stat(
+            long pid,
+            long parent,
+            long group,
+            long session,
+            boolean hasMainThreadExited,
+            int threads,
+            long startTicks,
+            boolean isThread) {}
 
     private ProcessStates() {}
 
@@ -35,6 +49,34 @@ final class ProcessStates {
     /** Whether {@code /proc} has the IDs of another PID namespace, which name other processes here. */
     static boolean isProcForeign() {
         return stat("self").isPresent() && !hasProc();
+    }
+
+    /** The IDs of all processes. It reads no process's files. */
+    static List<Long> list() {
+        return Stream.of(Objects.requireNonNullElse(PROC.toFile().list(), new String[0]))
+                .filter(name -> Character.isDigit(name.charAt(0)))
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    /** Whether a process or a thread has this ID. */
+    static boolean exists(long id) {
+        return new File("/proc/" + id).exists();
+    }
+
+    /** The ID that the system gave last to a process or a thread; 0 if it does not tell. See proc_loadavg(5). */
+    static long lastId() {
+        String line = read(PROC.resolve("loadavg")).orElse("").strip();
+        try {
+            return Long.parseLong(line.substring(line.lastIndexOf(' ') + 1));
+        } catch (NumberFormatException unknown) {
+            return 0;
+        }
+    }
+
+    /** When the calling thread started, on the clock of {@link Stat#startTicks}. */
+    static Optional<Long> threadStartTicks() {
+        return stat("thread-self").map(Stat::startTicks);
     }
 
     /** Empty if the process is gone, or the system does not tell. */
@@ -51,9 +93,12 @@ final class ProcessStates {
                     return new Stat(
                             Long.parseLong(line.substring(0, line.indexOf(' '))),
                             Long.parseLong(fields[1]),
+                            Long.parseLong(fields[2]),
+                            Long.parseLong(fields[3]),
                             fields[0].equals("Z"),
                             Integer.parseInt(fields[17]),
-                            Long.parseLong(fields[19]));
+                            Long.parseLong(fields[19]),
+                            fields[35].equals("-1"));
                 });
     }
 
@@ -100,10 +145,8 @@ final class ProcessStates {
 
     /** Whether a process has left the process group of this one. False if the system does not tell. */
     static boolean isInAnotherGroup(ProcessHandle process) {
-        Optional<String> own = field(ProcessHandle.current().pid(), "NSpgid:");
-        return field(process.pid(), "NSpgid:")
-                .filter(group -> !own.equals(Optional.of(group)))
-                .isPresent();
+        Optional<Long> group = stat(process.pid()).map(Stat::group);
+        return group.isPresent() && !group.equals(stat("self").map(Stat::group));
     }
 
     private static Optional<String> field(long pid, String name) {
@@ -115,8 +158,8 @@ final class ProcessStates {
     }
 
     private static Optional<String> read(Path file) {
-        try {
-            return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            return Optional.of(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
         } catch (IOException goneOrNotLinux) {
             return Optional.empty();
         }

@@ -36,7 +36,7 @@ public final class Signals implements AutoCloseable {
     /**
      * Begins to pass signals on.
      *
-     * @param listener called once for each signal, on a thread of the JVM; may block
+     * @param listener called once for each signal, on a thread that the JVM starts for it; may block
      */
     public static Signals handle(Consumer<Signal> listener) {
         Signals signals = new Signals(Api.load());

@@ -1,10 +1,13 @@
 # shellcheck shell=sh disable=SC2086
-# Kills a job when standard input ends. JobGuard starts it.
+# Kills a job when standard input ends, or when its deadline passes. JobGuard starts it.
 #
 # The first line of input is the job's environment variable, and "proc" if /proc describes the processes.
-# Each further line replaces the list of the job's known processes, as PID:START_TIME.
+# Each further line is one of these:
+#   known PID:START_TIME...   replaces the list of the job's known processes
+#   deadline SECONDS          replaces the deadline, counted from now
+#   dismiss                   makes the guard exit, and leaves the job alone
 
-trap '' HUP INT QUIT TERM TSTP PIPE
+trap '' HUP INT QUIT TERM TSTP TTIN TTOU PIPE
 export LC_ALL=C PATH="/usr/bin:/bin${PATH:+:$PATH}" TZ=UTC0
 read -r mark source || exit
 case $mark in BALSA_JOB_?*=1) ;; *) exit 2 ;; esac
@@ -19,14 +22,8 @@ identify() {
     done
 }
 
-known=
-while read -r line; do
-    if [ "$source" = proc ]; then known=$line; else known=$(identify $line); fi
-done
-
 # Each process is stopped first, so that it can neither fork nor orphan its children during the search.
 stopped=
-trap '[ -z "$stopped" ] || kill -s KILL $stopped' EXIT
 stop() {
     case $1 in '' | 0 | 1 | *[!0-9]*) return ;; esac
     case "$stopped " in *" $1 "*) return ;; esac
@@ -62,24 +59,63 @@ joined() {
     echo "$*"
 }
 
-for entry in $known; do
-    if has_start_time "${entry%%:*}" "${entry#*:}"; then stop "${entry%%:*}"; fi
-done
+kill_job() {
+    trap '' USR1
+    trap '[ -z "$stopped" ] || kill -s KILL $stopped; cancel_timer' EXIT
+    for entry in $known; do
+        if has_start_time "${entry%%:*}" "${entry#*:}"; then stop "${entry%%:*}"; fi
+    done
 
-# BusyBox may lack this option, and then ends a line at NUL anyway.
-nul=
-echo x | grep -qz x && nul=-z
+    # BusyBox may lack this option, and then ends a line at NUL anyway.
+    nul=
+    echo x | grep -qz x && nul=-z
 
-# One search can miss a process that forks and exits meanwhile.
-quiet=0
-while [ $quiet -lt 2 ]; do
-    quiet=$((quiet + 1))
-    if [ "$source" = proc ]; then
-        for file in $(search_proc); do
-            file=${file#/proc/}
-            stop "${file%/*}"
-        done
-    elif [ -n "$stopped" ]; then
-        for child in $(pgrep -P "$(joined ,)"); do stop "$child"; done
-    fi
+    # One search can miss a process that forks and exits meanwhile.
+    quiet=0
+    while [ $quiet -lt 2 ]; do
+        quiet=$((quiet + 1))
+        if [ "$source" = proc ]; then
+            for file in $(search_proc); do
+                file=${file#/proc/}
+                stop "${file%/*}"
+            done
+        elif [ -n "$stopped" ]; then
+            for child in $(pgrep -P "$(joined ,)"); do stop "$child"; done
+        fi
+    done
+    exit
+}
+
+# A POSIX shell can't read with a timeout, so a subshell sleeps and then sends SIGUSR1. SIGUSR2 cancels it.
+# shellcheck disable=SC2317 # It is called through eval.
+run_timer() {
+    inherited=$!
+    trap '[ "$!" = "$inherited" ] || kill -s KILL $!; wait; exit' USR2
+    sleep "$1" &
+    wait $! && kill -s USR1 $$
+}
+
+timer=
+cancel_timer() {
+    [ -z "$timer" ] || { kill -s USR2 $timer && wait $timer; }
+    timer=
+}
+
+known=
+trap 'timer=; echo expired; kill_job' USR1
+while read -r request arguments; do
+    case $request in
+        known) if [ "$source" = proc ]; then known=$arguments; else known=$(identify $arguments); fi ;;
+        deadline)
+            cancel_timer
+            # Without "command eval", the shell would exit if it can't fork.
+            command eval 'run_timer "$arguments" &' && timer=$!
+            ;;
+        dismiss)
+            trap '' USR1
+            cancel_timer
+            exit
+            ;;
+    esac
 done
+kill_job

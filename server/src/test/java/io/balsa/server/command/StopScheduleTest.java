@@ -19,4 +19,12 @@ class StopScheduleTest {
         assertThat(StopSchedule.of(Duration.ofMillis(ttl), Duration.ofMillis(grace)))
                 .isEqualTo(new StopSchedule(Duration.ofMillis(termLead), Duration.ofMillis(killLead)));
     }
+
+    @ParameterizedTest
+    @CsvSource({"15000, 1000", "10400, 400", "10000, 125", "5000, 125", "2300, 50", "2200, -50"})
+    void theLeaseIsCheckedOftenWhileARenewalIsDue(long remaining, long interval) {
+        Duration ttl = Duration.ofSeconds(15);
+        assertThat(StopSchedule.of(ttl, Duration.ofSeconds(2)).checkInterval(ttl, Duration.ofMillis(remaining)))
+                .isEqualTo(Duration.ofMillis(interval));
+    }
 }

@@ -224,6 +224,7 @@ tests:
       - {series: 'balsa_health{cluster="c",node="n1",part="log"}', values: '2x80'}
       - {series: 'balsa_health{cluster="c",node="n1",part="files"}', values: '1x80'}
       - {series: 'balsa_health{cluster="c",node="n1",part="apply"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",node="n1",part="link"}', values: '1x80'}
       - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '90000x80'}
       - {series: 'balsa_tls_certificate_ends_soon{cluster="c",node="n1"}', values: '1x80'}
       - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x80'}
@@ -271,6 +272,7 @@ tests:
           - {labels: '{alertname="BalsaDropsLogLines"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSick"}', value: 1}
           - {labels: '{alertname="BalsaMemberCannotRestart"}', value: 1}
+          - {labels: '{alertname="BalsaLinkIsBroken"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaNetworkIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaLeaderChangesOften"}', value: 1}

@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} has lost a file that its restart needs"
           description: "Stop no node before you have saved a backup. balsa health names the file and the remedy."
+      - alert: BalsaLinkIsBroken
+        expr: max without (group) (balsa_health{part="link"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} can't connect to another running voter"
+          description: "The next failure or restart may stop the cluster. balsa health names the pair and the cause."
       - alert: BalsaLearnerIsSilent
         expr: balsa_raft_follower_silence_seconds > 10 and balsa_raft_follower_learner == 1
         for: 30s
@@ -74,7 +81,7 @@ groups:
           description: "balsa health names the setting. Start the missing nodes, or change it."
       # The other parts have rules of their own. What the groups of a host share raises one alert for all of them.
       - alert: BalsaMemberIsSlow
-        expr: balsa_health{part!~"leader|contact|network|state|certificate|requests|files|replica|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
+        expr: balsa_health{part!~"leader|contact|network|link|state|certificate|requests|files|replica|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -34,6 +34,10 @@ public final class GroupMetrics implements MeterBinder {
         facts.parts().keep("metrics", () -> {});
         Tags tags =
                 Tags.of("cluster", node.status().clusterId(), "node", node.id().toString(), "group", facts.group());
-        facts.parts().keep("metrics", new RaftMeters(node, facts.tls(), new FailureCounts(), registry, tags, () -> {}));
+        facts.parts()
+                .keep(
+                        "metrics",
+                        new RaftMeters(
+                                node, facts.tls(), facts.monitor(), new FailureCounts(), registry, tags, () -> {}));
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.raft.internal.client.engine.Loop;
 import io.balsa.raft.internal.group.reads.ConcurrentReads;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.group.workers.StateThreads;
+import io.balsa.raft.internal.health.HealthReport;
 import io.balsa.raft.internal.health.HostMonitor;
 import io.balsa.raft.internal.health.HostUsage;
 import io.balsa.raft.internal.network.client.NettyRaftService;
@@ -25,10 +26,12 @@ import io.balsa.raft.internal.network.wire.ClientPurpose;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.state.hosted.CloseBudget;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemoryUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -113,6 +116,11 @@ record GroupPort(
                                 capacity.connections(limits.maxConnections())),
                         ApplicationThreads.shared()));
         parts.reportTasksTo(port.monitor.services());
+        port.monitor.watchSecurity(capacity.security()::report);
+        port.clients.servePart(
+                HealthReport.PART,
+                request -> CompletableFuture.completedFuture(
+                        new ClientResponse.Answer(0, port.monitor.report().encode())));
         tls.context().ifPresent(context -> {
             port.monitor.watch("tls", context::failure);
             port.monitor.watchIssuers(context::expiringIssuer);

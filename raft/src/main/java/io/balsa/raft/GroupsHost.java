@@ -225,7 +225,9 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         port.monitor().watch("heartbeats", heartbeats);
         port.monitor().watch("bounds", host::failure);
         data.directory().ifPresent(directory -> port.monitor().lostFiles().watchHost(directory::checkFiles));
-        parts.keep("monitor", port.monitor().start(transports.memberMessages(), TaskRunner.ownThreads()::watch));
+        parts.keep(
+                "monitor",
+                port.monitor().start(transports.memberMessages(), transports, TaskRunner.ownThreads()::watch));
         data.directory()
                 .ifPresent(directory -> parts.keep(
                         "marks",
@@ -460,7 +462,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         return Stream.of(
                         logFailure().map(this::whyHalted).stream(),
                         failed.values().stream(),
-                        port.monitor().lostFiles().problems().stream())
+                        port.monitor().problems().stream())
                 .flatMap(problems -> problems)
                 .toList();
     }

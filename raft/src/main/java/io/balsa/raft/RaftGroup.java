@@ -715,7 +715,8 @@ public final class RaftGroup<M> implements AutoCloseable {
             RaftGroup<M> group =
                     assembly.begin(node, options, peers, Optional.empty(), service -> service, parts::close);
             port.monitor().lostFiles().watchHost(parts::checkFiles);
-            parts.keep("monitor", port.monitor().start(connections.memberMessages(), parts.runner()::watch));
+            parts.keep(
+                    "monitor", port.monitor().start(connections.memberMessages(), connections, parts.runner()::watch));
             return group;
         }
     }

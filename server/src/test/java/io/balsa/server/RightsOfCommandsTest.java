@@ -66,6 +66,7 @@ class RightsOfCommandsTest {
             "data import",
             "key client",
             "key create",
+            "key ids",
             "key public",
             "data restore",
             "demo",

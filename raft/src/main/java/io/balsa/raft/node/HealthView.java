@@ -133,6 +133,10 @@ final class HealthView implements HostMonitor.Member {
 
     /** What operators get, who find out themselves which members are down. */
     HealthReport report() {
+        return ofGroup().with(host.flatMap(HostMonitor::security));
+    }
+
+    private HealthReport ofGroup() {
         HealthReport report = driver.health().report();
         List<Health.Finding> findings = new ArrayList<>(report.findings());
         host.ifPresent(monitor -> {
@@ -145,6 +149,7 @@ final class HealthView implements HostMonitor.Member {
         });
         findings.addAll(Reading.findings(zones()));
         findings.addAll(Reading.findings(heaps()));
+        host.ifPresent(monitor -> monitor.addLinks(node.members().allVoters(), findings));
         return report.with(findings, Set.of(), node.metadata());
     }
 
@@ -156,7 +161,7 @@ final class HealthView implements HostMonitor.Member {
                     Duration.ZERO,
                     life.haltCause().map(this::halt).stream().toList());
         }
-        HealthReport report = report();
+        HealthReport report = ofGroup();
         List<Health.Finding> findings = new ArrayList<>(report.findings());
         if (!isInFullContact() || node.exclusion().isPresent()) {
             view().ifPresent(view -> findings.addAll(Reading.findings(MemberRules.of(view))));

@@ -12,18 +12,19 @@ import java.util.regex.Pattern;
  * committed entries, it reports no problem of its own, and its copy of the eventually consistent maps is complete. Immutable.
  *
  * <p>A voter that can't restart, because its files were deleted, does not count as working, although it still serves.
- * It lowers {@code survives}, but not below 0.
+ * It lowers {@code survives}, but not below 0. So do working voters that can't connect to each other.
  *
  * @param leader empty without a leader
  * @param voters how many voters the cluster has
  * @param working how many of them work
  * @param survives how many of these may fail before the cluster stops, for lack of a quorum or by its {@code cap} settings; negative if it has stopped
- * @param problems a sentence for each voter that does not work, and for each node that rejects new clients or requests
+ * @param problems a sentence for each voter that does not work, for each broken link between the others, and for each node that rejects new clients or requests
  * @param warnings what may become a problem
  */
 public record ClusterHealth(
         Optional<NodeId> leader, int voters, int working, int survives, List<String> problems, List<String> warnings) {
     private static final Pattern REJECTION = Pattern.compile("^node \\S+ does not serve ");
+    private static final Pattern BROKEN_LINK = Pattern.compile("^node \\S+ can't connect to node ");
 
     public ClusterHealth {
         Objects.requireNonNull(leader, "leader");
@@ -39,7 +40,7 @@ public record ClusterHealth(
     /**
      * Whether the cluster has a leader and works as well as asked.
      *
-     * @param failures how many more failures it must survive; if empty, all voters must work, and all nodes must accept clients
+     * @param failures how many more failures it must survive; if empty, all voters must work and reach each other, and all nodes must accept clients
      */
     public boolean isHealthy(OptionalInt failures) {
         return leader.isPresent() && (failures.isPresent() ? survives >= failures.getAsInt() : problems.isEmpty());
@@ -52,11 +53,13 @@ public record ClusterHealth(
             return verdict + "no member of a cluster answers";
         }
         long rejections = problems.stream().filter(REJECTION.asPredicate()).count();
+        long links = problems.stream().filter(BROKEN_LINK.asPredicate()).count();
         return verdict
                 + leader.map(id -> id + " leads, ").orElse("there is no leader, ")
                 + working + " of " + voters + (voters == 1 ? " voter works" : " voters work")
                 + (leader.isEmpty() ? "" : ", " + (rejections > 0 ? "but requests are rejected" : margin()))
-                + (problems.size() - rejections > voters - working
+                + (links > 0 ? "; not all of them reach each other" : "")
+                + (problems.size() - rejections - links > voters - working
                         ? "; a node is at its limit of client connections"
                         : "")
                 + (failures.isPresent() && survives < failures.getAsInt()

@@ -26,7 +26,7 @@ public record Health(Duration logLag, Duration stateLag, List<Finding> findings)
      *     {@code output}, {@code digest}, {@code membership}, {@code halt}, {@code leader}, {@code contact}, {@code network}, {@code zone}, {@code disk}, {@code state},
      *     {@code memory}, {@code maps}, {@code connections}, {@code certificate}, {@code service},
      *     {@code requests}, {@code copies},
-     *     {@code needs-N-voters}, {@code files} or {@code replica}; later versions may add others
+     *     {@code needs-N-voters}, {@code link-to-NAME}, {@code files} or {@code replica}; later versions may add others
      * @param isProblem whether the member has found that it can't stand in for another one; otherwise this is a warning
      * @param detail names the member, the cause and the way out, for people
      */

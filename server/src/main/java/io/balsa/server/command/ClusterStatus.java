@@ -7,6 +7,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.health.HealthReport;
 import io.balsa.raft.internal.health.HealthVerdict;
+import io.balsa.raft.internal.health.SecurityReport;
 import io.balsa.raft.internal.hosts.catalog.ReplicaService;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;
@@ -81,6 +82,10 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
         Answer with(Optional<HealthReport> known) {
             return new Answer(address, status, cap, failure, isDenied, known);
+        }
+
+        Optional<SecurityReport> security() {
+            return health.flatMap(HealthReport::security);
         }
 
         static Answer failed(HostAndPort address, Optional<CapState> cap, String failure) {
@@ -319,10 +324,22 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     /** How well the cluster works. Meaningful only if all members were asked. */
     ClusterHealth health() {
         ClusterHealth health = HealthVerdict.of(statuses(), failures(), findings());
-        return report.map(LeaderReport::note)
-                .or(this::noteOfOlderNode)
-                .map(note -> HealthVerdict.withWarning(health, note))
-                .orElse(health);
+        return HealthVerdict.withWarnings(
+                health,
+                Stream.concat(
+                                report.map(LeaderReport::note).or(this::noteOfOlderNode).stream(),
+                                SecurityReport.mismatches(security()).stream())
+                        .toList());
+    }
+
+    /** How the nodes that answered protect their connections. Earlier versions do not say. */
+    Map<NodeId, SecurityReport> security() {
+        Map<NodeId, SecurityReport> all = new TreeMap<>();
+        for (Answer answer : answers) {
+            answer.status().filter(this::isInThisCluster).ifPresent(status -> answer.security()
+                    .ifPresent(security -> all.put(status.id(), security)));
+        }
+        return all;
     }
 
     /** The members' metadata. Where the nodes' configurations differ, a member's own counts. */

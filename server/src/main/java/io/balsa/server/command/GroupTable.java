@@ -1,12 +1,18 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.health.CommitAges;
+import io.balsa.raft.internal.health.HealthReport;
 import io.balsa.raft.internal.health.HealthVerdict;
+import io.balsa.raft.internal.health.LinkRules;
+import io.balsa.raft.internal.health.SecurityReport;
 import io.balsa.raft.internal.hosts.catalog.HostService;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.network.server.GroupSummary;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonObject;
@@ -38,6 +44,10 @@ final class GroupTable {
     /** How many more voters each group can lose; negative without a majority. */
     private final List<Integer> tolerances = new ArrayList<>();
 
+    private final List<Health.Finding> brokenLinks = new ArrayList<>();
+    private final List<NodeId> allHosts = new ArrayList<>();
+    private final Map<NodeId, SecurityReport> security = new TreeMap<>();
+
     /** Whether no host could say which groups exist. */
     private boolean isBlind;
 
@@ -65,8 +75,7 @@ final class GroupTable {
         try (HostConnections hosts = new HostConnections(cluster)) {
             List<HostConnections.Report> reports =
                     HostConnections.reports(hosts.ask(named, HostService.view(hosts.timeoutMillis())));
-            Optional<HostsView> view =
-                    reports.stream().max(HostConnections.Report.BY_REACH).map(HostConnections.Report::view);
+            Optional<HostsView> view = bestView(hosts, reports, named);
             if (needsAll && view.isEmpty() && !named.isEmpty()) {
                 // Hosts of earlier versions don't name the others.
                 cluster.requireGroup();
@@ -80,15 +89,28 @@ final class GroupTable {
                 }
             }
             List<HostAndPort> others = new ArrayList<>();
+            Map<HostAndPort, String> answering = new LinkedHashMap<>();
             hosts.ask(List.copyOf(names.keySet()), GroupSummary.request(hosts.timeoutMillis()))
                     .forEach((address, response) -> {
                         if (needsAll || named.contains(address) || response instanceof ClientResponse.Answer) {
                             table.add(address, names.get(address), response);
                         }
+                        if (response instanceof ClientResponse.Answer
+                                && !names.get(address).isEmpty()) {
+                            answering.put(address, names.get(address));
+                        }
                         if (!named.contains(address) && response instanceof ClientResponse.Answer) {
                             others.add(address);
                         }
                     });
+            for (HostsView.Host host : view.map(HostsView::hosts).orElse(List.of())) {
+                table.allHosts.add(NodeId.of(host.name()));
+                if (!needsAll && host.isUp() && !names.containsValue(host.name())) {
+                    // It has no replicas, but its keys matter too.
+                    answering.put(HostAndPort.parse(host.address()), host.name());
+                }
+            }
+            table.askForLinksAndSecurity(hosts, answering);
             view.ifPresent(table::compareWith);
             // Only the host of a restore knows that it has failed.
             reports.addAll(HostConnections.reports(hosts.ask(others, HostService.view(hosts.timeoutMillis()))));
@@ -101,15 +123,58 @@ final class GroupTable {
         return table;
     }
 
+    /** The view of the host that reaches the most others. A host that the named ones can't reach may be up for the rest. */
+    private static Optional<HostsView> bestView(
+            HostConnections hosts, List<HostConnections.Report> ofNamed, List<HostAndPort> named) {
+        List<HostConnections.Report> reports = new ArrayList<>(ofNamed);
+        List<HostsView.Host> known = reports.stream()
+                .max(HostConnections.Report.BY_REACH)
+                .map(report -> report.view().hosts())
+                .orElse(List.of());
+        if (!known.stream().allMatch(HostsView.Host::isUp)) {
+            List<HostAndPort> others = known.stream()
+                    .filter(host -> host.isUp() && host.replicas() > 0)
+                    .map(host -> HostAndPort.parse(host.address()))
+                    .filter(address -> !named.contains(address))
+                    .toList();
+            reports.addAll(HostConnections.reports(hosts.ask(others, HostService.view(hosts.timeoutMillis()))));
+        }
+        return reports.stream().max(HostConnections.Report.BY_REACH).map(HostConnections.Report::view);
+    }
+
+    /** Hosts of earlier versions report neither. */
+    private void askForLinksAndSecurity(HostConnections hosts, Map<HostAndPort, String> names) {
+        hosts.ask(List.copyOf(names.keySet()), HealthReport.request())
+                .forEach((address, response) -> HealthReport.in(response).ifPresent(report -> {
+                    report.findings().stream()
+                            .filter(link -> !brokenLinks.contains(link))
+                            .forEach(brokenLinks::add);
+                    report.security().ifPresent(own -> security.put(NodeId.of(names.get(address)), own));
+                }));
+        warnings.addAll(SecurityReport.mismatches(security));
+    }
+
+    /** Adds each broken link between hosts that are up, and one that leads to each other host. */
+    private void addLinks(HostsView view) {
+        List<NodeId> up = view.hosts().stream()
+                .filter(HostsView.Host::isUp)
+                .map(host -> NodeId.of(host.name()))
+                .toList();
+        allHosts.stream().filter(host -> !up.contains(host)).forEach(host -> LinkRules.causeOf(host, up, brokenLinks)
+                .ifPresent(problems::add));
+        LinkRules.among(up, brokenLinks).forEach(link -> problems.add(link.detail()));
+    }
+
     /** Adds what no replica reports: hosts that are down, and replicas and whole groups that don't run. */
     private void compareWith(HostsView view) {
         problems.addAll(view.problems());
+        addLinks(view);
         warnings.addAll(view.warnings());
         for (HostsView.Group group : view.groups()) {
             List<String> up = group.voters().stream()
                     .filter(host -> !group.missing().contains(host))
                     .toList();
-            int working = 0;
+            List<NodeId> working = new ArrayList<>();
             int serving = 0;
             for (String host : up) {
                 GroupSummary replica = replicas.getOrDefault(host, Map.of()).get(group.name());
@@ -119,7 +184,7 @@ final class GroupTable {
                 } else if (replica != null
                         && replica.problem().isEmpty()
                         && !replica.leader().isEmpty()) {
-                    working++;
+                    working.add(NodeId.of(host));
                 } else if (replica == null && replicas.containsKey(host)) {
                     problems.add("group '" + group.name() + "' does not run on " + host);
                 } else if (replica != null && replica.problem().isEmpty()) {
@@ -128,7 +193,13 @@ final class GroupTable {
             }
             tolerances.add(HealthVerdict.countingRestarts(
                     HealthVerdict.failureTolerance(group.voters().size(), serving),
-                    HealthVerdict.failureTolerance(group.voters().size(), working)));
+                    LinkRules.failureTolerance(
+                            Configuration.of(group.voters().stream()
+                                    .distinct()
+                                    .map(NodeId::of)
+                                    .toList()),
+                            working,
+                            brokenLinks)));
             if (replicas.keySet().containsAll(up)) {
                 groups.putIfAbsent(
                         group.name(),
@@ -183,13 +254,17 @@ final class GroupTable {
         groups.values().forEach(group -> rows.add(row(group)));
         List<String> lines = new ArrayList<>(Output.table(rows));
         findings().forEach(lines::add);
+        lines.addAll(SecurityTable.lines(allHosts, security));
+        Map<String, Object> securityByHost = new TreeMap<>();
+        security.forEach((host, report) -> securityByHost.put(host.toString(), SecurityTable.json(report)));
         output.print(
                 new JsonObject()
                         .with(
                                 "groups",
                                 groups.values().stream().map(GroupTable::json).toList())
                         .with("problems", problems)
-                        .withIf(!warnings.isEmpty(), "warnings", warnings),
+                        .withIf(!warnings.isEmpty(), "warnings", warnings)
+                        .with("security", securityByHost),
                 lines);
         requireHealth(OptionalInt.empty());
     }

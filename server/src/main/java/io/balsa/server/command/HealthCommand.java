@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Check the cluster's health and report its failure tolerance.",
-            "A cluster is healthy if it has a leader and every voter responds, is in contact with the "
-                    + "leader, is neither hung nor corrupt, could restart, lags by at most 3 seconds and 10,000 "
+            "A cluster is healthy if it has a leader and every voter responds, reaches all other "
+                    + "voters, is neither hung nor corrupt, could restart, lags by at most 3 seconds and 10,000 "
                     + "entries, and has a complete copy of the eventually consistent maps. "
                     + "Exit codes: 0 healthy, 101 unhealthy, 98 no leader, 90 no node responds.",
             "For hosts of an application's RaftGroups, check all groups, unless --group selects one."

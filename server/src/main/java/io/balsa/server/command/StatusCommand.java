@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         description = {
-            "Show each node's role, term, applied index and version.",
+            "Show each node's role, term, applied index and version, and its TLS mode, keys and clients.",
             "One address in --cluster is enough to discover the other nodes. Exit codes: 101 a voter is "
                     + "unreachable or lags, 98 no leader, 90 no node responds, 100 nodes of another cluster respond"
                     + " too.",
@@ -67,6 +67,7 @@ public final class StatusCommand extends OperatorCommand {
                 .with("address", answer.address())
                 .with("reachable", answer.status().isPresent())
                 .withAll(answer.status().map(StatusCommand::json).orElseGet(() -> withoutAnswer(answer, view)))
+                .withPresent("security", answer.security().map(SecurityTable::json))
                 .withPresent("cap", answer.cap().map(cap -> CapReport.json(cap, SystemClock.INSTANCE)));
     }
 
@@ -159,6 +160,11 @@ public final class StatusCommand extends OperatorCommand {
                 .flatMap(Function.identity())
                 .distinct()
                 .forEach(lines::add);
+        lines.addAll(SecurityTable.lines(
+                view.best()
+                        .map(status -> List.copyOf(status.configuration().members()))
+                        .orElse(List.of()),
+                view.security()));
         view.narrowest().map(ResourceLines::ofState).ifPresent(lines::addAll);
         lines.addAll(ResourceLines.ofNodes(view.statuses()));
         List<List<String>> caps = new ArrayList<>(List.of(CapReport.HEADER));

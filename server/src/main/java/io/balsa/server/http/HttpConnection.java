@@ -55,6 +55,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private ScheduledFuture<?> deadline;
     private boolean isBusy;
     private boolean isWatching;
+    private boolean isCounted;
     /** A request that arrived while another one was being answered; otherwise null. */
     private FullHttpRequest next;
 
@@ -165,6 +166,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         stopDeadline();
         port.connections().busy(context.channel());
         Target target = Target.of(request.uri());
+        if (!isCounted && target.path().startsWith(API) && port.security().isPresent()) {
+            // Probes and scrapers may stay in plaintext, so only a request for the API makes a client.
+            isCounted = true;
+            port.security().get().count(context.channel(), protection == Protection.CERTIFICATE);
+        }
         boolean isBeyondLimit = port.connections().isReserved(context.channel());
         Reply reply = new Reply(
                 request.headers().contains(Responses.CONSOLE_HEADER),

@@ -1,5 +1,6 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.internal.network.connection.SecurityMeter;
 import io.balsa.raft.internal.network.tls.PeerCertificate;
 import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -65,6 +66,9 @@ final class HttpPort implements AutoCloseable {
 
     /** The port opens before its node, and has a budget of its own until then. */
     private volatile PortMemory memory = PortMemory.of(MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES));
+
+    /** Empty until the node has started. */
+    private volatile Optional<SecurityMeter> security = Optional.empty();
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> ports = new ArrayList<>();
@@ -186,6 +190,15 @@ final class HttpPort implements AutoCloseable {
     /** Charges new connections and requests to this budget. */
     void use(MemoryBudget budget) {
         memory = PortMemory.of(budget);
+    }
+
+    /** Counts the clients of the API with those of the node's other ports. */
+    void countClientsBy(SecurityMeter meter) {
+        security = Optional.of(meter);
+    }
+
+    Optional<SecurityMeter> security() {
+        return security;
     }
 
     PortMemory memory() {

@@ -1,6 +1,7 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.network.connection.SecurityMeter;
 import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.tls.TlsOptions;
@@ -270,6 +271,7 @@ public final class Monitoring implements AutoCloseable {
     void show(CoordinationNode started, Users users) {
         if (port.isPresent()) {
             port.get().use(started.memory());
+            started.services().get(SecurityMeter.SERVICE, SecurityMeter.class).ifPresent(port.get()::countClientsBy);
             metrics.show(started);
             probes.show(started);
             node = Optional.of(started);

@@ -13,6 +13,7 @@ import io.balsa.raft.internal.group.verify.Verifier;
 import io.balsa.raft.internal.health.HealthVerdict;
 import io.balsa.raft.internal.health.HostMonitor;
 import io.balsa.raft.internal.health.HostUsage;
+import io.balsa.raft.internal.network.connection.SecurityMeter;
 import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.peer.NettyTransport;
 import io.balsa.raft.internal.network.server.ClientCapacity;
@@ -158,6 +159,8 @@ final class NodeAssembly {
                         capacity.connections(clientLimits.maxConnections())),
                 ApplicationThreads.shared());
         watchTasks(monitor, parts.all(), tls);
+        monitor.watchSecurity(capacity.security()::report);
+        monitor.services().register(SecurityMeter.SERVICE, capacity.security());
         RaftNode node =
                 parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
                         .stateMachine(new VerifiedMachine(stateMachine, verified))
@@ -179,7 +182,7 @@ final class NodeAssembly {
         service.node = Optional.of(verifier.before(node));
         server.tellLastIndex(() -> node.status().lastIndex());
         monitor.lostFiles().watchHost(parts::checkFiles);
-        parts.keep("monitor", monitor.start(messages, parts.runner()::watch));
+        parts.keep("monitor", monitor.start(messages, transport, parts.runner()::watch));
         LOG.info("node {} of cluster {} takes clients at {}", id, settings.clusterId, clientAddress);
         NodeSessions sessions = new NodeSessions(
                 node,

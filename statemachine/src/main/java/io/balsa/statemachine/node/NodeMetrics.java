@@ -41,7 +41,13 @@ public final class NodeMetrics implements MeterBinder {
                 Tags.of("cluster", node.status().clusterId(), "node", node.id().toString());
         LockWaitMeters waits = new LockWaitMeters(node, registry, tags);
         bound.add(new RaftMeters(
-                node.raft(), node.parts().tls(), node.parts().refusals(), registry, tags, waits::measure));
+                node.raft(),
+                node.parts().tls(),
+                node.parts().monitor(),
+                node.parts().refusals(),
+                registry,
+                tags,
+                waits::measure));
         bindState(registry, tags);
         bindMemory(registry, tags);
         bindConnections(registry, tags);

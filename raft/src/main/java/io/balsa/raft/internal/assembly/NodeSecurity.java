@@ -3,6 +3,7 @@ package io.balsa.raft.internal.assembly;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.members.SettingNames;
 import io.balsa.raft.internal.network.connection.Listener;
+import io.balsa.raft.internal.network.connection.SecurityMeter;
 import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -87,7 +88,7 @@ public final class NodeSecurity {
         if (!address.isAnyLocalAddress()) {
             hosts.add(listen.host());
         }
-        return Tls.ofNode(
+        Tls opened = Tls.ofNode(
                 TlsContext.ofNode(tls.get(), node.id.name(), hosts),
                 own.host(),
                 new Tls.Admission(
@@ -95,6 +96,8 @@ public final class NodeSecurity {
                         !takesAnonymous || (isExposed && mode.isEmpty()),
                         clientsAmongNodes,
                         Set.copyOf(nodeNames)));
+        LOG.info("node {} {}", node.id, new SecurityMeter(opened).describe());
+        return opened;
     }
 
     /** @throws IllegalArgumentException if the variable has a wrong value */

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
  * @param awaitsCommits whether reads wait at this follower, or have waited since its last report
  * @param heard the members that a leader hears, including itself; empty from a follower, or a version that does not send them
  * @param metadata of the members; only in a report to an operator
+ * @param security of the sender; only in a report to an operator, and not from an earlier version
  */
 public record HealthReport(
         long appliedIndex,
@@ -51,8 +52,11 @@ public record HealthReport(
         LeaderWarmup.Summary warmup,
         boolean awaitsCommits,
         Set<NodeId> heard,
-        Map<NodeId, Map<String, String>> metadata) {
-    private static final String PART = "balsa-health";
+        Map<NodeId, Map<String, String>> metadata,
+        Optional<SecurityReport> security) {
+    /** The part that {@link #request} names. */
+    public static final String PART = "balsa-health";
+
     private static final long TIMEOUT_MILLIS = 2_000;
 
     /** An older server passes an operator's request to its state, which may respond with any bytes. */
@@ -61,7 +65,7 @@ public record HealthReport(
     // Together they keep a report within the size of a member message.
     private static final int MAX_FINDINGS = 24;
     private static final int MAX_DETAIL_LENGTH = 700;
-    private static final int MAX_PART_LENGTH = 20;
+    private static final int MAX_PART_LENGTH = 80;
     private static final int MAX_HEARD = 128;
 
     private static final int MAX_METADATA_LENGTH = 10_000;
@@ -94,7 +98,29 @@ public record HealthReport(
                 warmup,
                 awaitsCommits,
                 Set.of(),
-                Map.of());
+                Map.of(),
+                Optional.empty());
+    }
+
+    /** The report of a host, which has no figures. */
+    static HealthReport of(List<Health.Finding> findings) {
+        return new HealthReport(
+                0,
+                0,
+                0,
+                0,
+                false,
+                false,
+                false,
+                findings,
+                ValidatorProbe.Sample.NONE,
+                false,
+                LeaderWarmup.Summary.NONE,
+                false);
+    }
+
+    public HealthReport with(Optional<SecurityReport> newSecurity) {
+        return with(findings, heard, metadata, newSecurity);
     }
 
     public HealthReport with(List<Health.Finding> newFindings, Set<NodeId> newHeard) {
@@ -103,6 +129,14 @@ public record HealthReport(
 
     public HealthReport with(
             List<Health.Finding> newFindings, Set<NodeId> newHeard, Map<NodeId, Map<String, String>> newMetadata) {
+        return with(newFindings, newHeard, newMetadata, security);
+    }
+
+    private HealthReport with(
+            List<Health.Finding> newFindings,
+            Set<NodeId> newHeard,
+            Map<NodeId, Map<String, String>> newMetadata,
+            Optional<SecurityReport> newSecurity) {
         return new HealthReport(
                 appliedIndex,
                 logLagNanos,
@@ -117,7 +151,8 @@ public record HealthReport(
                 warmup,
                 awaitsCommits,
                 newHeard,
-                newMetadata);
+                newMetadata,
+                newSecurity);
     }
 
     /** The request of {@link #ask}. */
@@ -138,9 +173,12 @@ public record HealthReport(
 
     /** Like {@link #ask}, with the server's figures. */
     public static CompletableFuture<Optional<HealthReport>> askReport(RaftService server) {
-        return server.submit(request())
-                .thenApply(response ->
-                        response instanceof ClientResponse.Answer answer ? decode(answer.answer()) : Optional.empty());
+        return server.submit(request()).thenApply(HealthReport::in);
+    }
+
+    /** The report in a response to {@link #request}, if it has one. */
+    public static Optional<HealthReport> in(ClientResponse response) {
+        return response instanceof ClientResponse.Answer answer ? decode(answer.answer()) : Optional.empty();
     }
 
     /** The first finding that is a problem. */
@@ -189,6 +227,11 @@ public record HealthReport(
                 out.writeUTF(member.value());
             }
             writeMetadata(out);
+            if (security.isPresent()) {
+                // A version that appends further fields writes false for none.
+                out.writeBoolean(true);
+                writeSecurity(out, security.get());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -216,7 +259,8 @@ public record HealthReport(
                                     : new LeaderWarmup.Summary(in.readLong(), in.readUnsignedByte()),
                             in.available() > 0 && in.readBoolean(),
                             readHeard(in),
-                            readMetadata(in)));
+                            readMetadata(in),
+                            in.available() > 0 && in.readBoolean() ? Optional.of(readSecurity(in)) : Optional.empty()));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }
@@ -251,6 +295,38 @@ public record HealthReport(
             }
         }
         return metadata;
+    }
+
+    private static void writeSecurity(DataOutputStream out, SecurityReport report) throws IOException {
+        out.writeBoolean(report.acceptsTls());
+        out.writeBoolean(report.acceptsPlaintext());
+        out.writeBoolean(report.dialsTls());
+        out.writeUTF(report.signingKey().orElse(""));
+        // Each trusted key has a count.
+        out.writeInt(report.clients().size());
+        for (Map.Entry<String, Integer> count : report.clients().entrySet()) {
+            out.writeUTF(count.getKey());
+            out.writeBoolean(report.trustedKeys().contains(count.getKey()));
+            out.writeInt(count.getValue());
+        }
+    }
+
+    private static SecurityReport readSecurity(DataInputStream in) throws IOException {
+        boolean acceptsTls = in.readBoolean();
+        boolean acceptsPlaintext = in.readBoolean();
+        boolean dialsTls = in.readBoolean();
+        Optional<String> signingKey =
+                Optional.of(printable(in.readUTF(), MAX_PART_LENGTH)).filter(key -> !key.isEmpty());
+        List<String> trustedKeys = new ArrayList<>();
+        Map<String, Integer> clients = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            String key = printable(in.readUTF(), MAX_PART_LENGTH);
+            if (in.readBoolean()) {
+                trustedKeys.add(key);
+            }
+            clients.put(key, in.readInt());
+        }
+        return new SecurityReport(acceptsTls, acceptsPlaintext, dialsTls, trustedKeys, signingKey, clients);
     }
 
     private static Set<NodeId> readHeard(DataInputStream in) throws IOException {

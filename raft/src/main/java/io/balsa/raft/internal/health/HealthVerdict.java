@@ -133,9 +133,21 @@ public final class HealthVerdict {
             first(findings, voter, LostFiles::preventsRestart).ifPresent(problem -> failed.putIfAbsent(voter, problem));
         }
 
-        int survives = countingRestarts(whileRunning, failureTolerance(members, leader, failed.keySet(), findings));
-        List<String> problems = new ArrayList<>(failed.values());
-        Stream.concat(fullPorts.stream(), PolicyRules.rejections(members, findings).stream())
+        List<NodeId> working = members.allVoters().stream()
+                .filter(voter -> !failed.containsKey(voter))
+                .toList();
+        // The leader needs no link between its followers, so a broken one does not make the tolerance negative either.
+        int survives = countingRestarts(
+                whileRunning,
+                Math.min(
+                        failureTolerance(members, leader, failed.keySet(), findings),
+                        LinkRules.failureTolerance(members, working, findings)));
+        List<String> problems = new ArrayList<>();
+        failed.forEach((voter, problem) -> problems.add(LinkRules.causeOf(voter, working, findings)
+                .map(cause -> problem + "; " + cause)
+                .orElse(problem)));
+        Stream.of(LinkRules.among(working, findings), fullPorts, PolicyRules.rejections(members, findings))
+                .flatMap(List::stream)
                 .forEach(finding -> problems.add(finding.detail()));
 
         return new ClusterHealth(
@@ -145,8 +157,9 @@ public final class HealthVerdict {
                 survives,
                 problems,
                 findings.stream()
+                        .filter(finding -> !Part.LINK.isNamedBy(finding))
                         .map(Health.Finding::detail)
-                        .filter(detail -> !problems.contains(detail))
+                        .filter(detail -> !problems.contains(detail) && !failed.containsValue(detail))
                         .distinct()
                         .toList());
     }
@@ -159,15 +172,15 @@ public final class HealthVerdict {
                 .findFirst();
     }
 
-    /** The same verdict with one more warning. */
-    public static ClusterHealth withWarning(ClusterHealth health, String warning) {
+    /** The same verdict with further warnings. */
+    public static ClusterHealth withWarnings(ClusterHealth health, List<String> warnings) {
         return new ClusterHealth(
                 health.leader(),
                 health.voters(),
                 health.working(),
                 health.survives(),
                 health.problems(),
-                Stream.concat(Stream.of(warning), health.warnings().stream()).toList());
+                Stream.concat(warnings.stream(), health.warnings().stream()).toList());
     }
 
     /** How many more voters may fail; negative without a quorum. A membership change needs both of its majorities. */

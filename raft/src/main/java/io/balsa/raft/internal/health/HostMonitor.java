@@ -2,6 +2,7 @@ package io.balsa.raft.internal.health;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.FallibleTask;
+import io.balsa.raft.internal.port.LinkSource;
 import io.balsa.raft.internal.port.NodeHost;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.Health;
@@ -9,6 +10,7 @@ import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeServices;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -69,11 +72,14 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     private final Executor executor;
     private final CheckedServices services;
     private final LostFiles lostFiles;
-    private final PeerWarnings peers = new PeerWarnings();
+    private final PeerWarnings peers = new PeerWarnings(PeerWarnings.TOPIC, this::ownFindings);
+    private final PeerWarnings peerLinks = new PeerWarnings(PeerWarnings.LINKS_TOPIC, this::linksToVoters);
     private final Set<Member> announced = ConcurrentHashMap.newKeySet();
     private final Map<Member, FindingLog> zoneLogs = new ConcurrentHashMap<>();
     private volatile Optional<HostUsage.Disk> disk = Optional.empty();
     private volatile Supplier<Optional<String>> expiringIssuer = Optional::empty;
+    private volatile Supplier<Optional<SecurityReport>> security = Optional::empty;
+    private volatile LinkSource links = LinkSource.NONE;
     private volatile List<Reading> certificate = List.of();
     private volatile List<Health.Finding> findings = List.of();
     private volatile Runnable stop = () -> {};
@@ -113,15 +119,17 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     }
 
     /** Takes the first sample on this thread. The watchdog is a {@code TaskRunner.watch}. */
-    public HostMonitor start(MemberMessages messages, Function<LongConsumer, Runnable> watchdog) {
+    public HostMonitor start(MemberMessages messages, LinkSource newLinks, Function<LongConsumer, Runnable> watchdog) {
+        links = newLinks;
         sampleFiles();
         refresh();
-        messages.receive(PeerWarnings.TOPIC, peers);
-        stop = watchdog.apply(elapsedNanos -> pass(messages, elapsedNanos));
+        peers.start(messages);
+        peerLinks.start(messages);
+        stop = watchdog.apply(this::pass);
         return this;
     }
 
-    private void pass(MemberMessages messages, long elapsedNanos) {
+    private void pass(long elapsedNanos) {
         services.pass(elapsedNanos);
         roundNanos += elapsedNanos;
         if (roundNanos < ROUND_NANOS) {
@@ -137,7 +145,8 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         filesLog.log(lostFiles.readings(), ROUND_NANOS);
         serviceLog.log(services.readings(), ROUND_NANOS);
         policyLog.log(PolicyRules.readings(self, policyFindings()), ROUND_NANOS);
-        peers.round(messages, ownFindings());
+        peers.round();
+        peerLinks.round();
         logGroups();
         logZones();
     }
@@ -219,6 +228,57 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         for (Health.Finding finding : member.name().equals(self.name()) ? ownFindings() : peers.of(member.name())) {
             to.add(new Health.Finding(member, finding.part(), false, finding.detail()));
         }
+    }
+
+    /** Adds the broken links among some members to a list, under the members' IDs. Those of this host are current, and come first. */
+    public void addLinks(List<NodeId> members, List<Health.Finding> to) {
+        List<Health.Finding> all = new ArrayList<>();
+        for (NodeId member : members) {
+            boolean isOwn = member.name().equals(self.name());
+            all.addAll(
+                    isOwn ? 0 : all.size(),
+                    (isOwn ? ownLinks(peer -> true) : peerLinks.of(member.name()))
+                            .stream()
+                                    .map(link -> new Health.Finding(member, link.part(), false, link.detail()))
+                                    .toList());
+        }
+        to.addAll(LinkRules.among(members, all));
+    }
+
+    /** The lost files and broken links of this host, and the broken links of others to the hosts that it reaches, as sentences. */
+    public List<String> problems() {
+        Set<NodeId> unreached = links.brokenLinks().keySet();
+        Stream<String> broken = Stream.concat(
+                        linksToVoters().stream(), peerLinks.all().stream().filter(link -> unreached.stream()
+                                .noneMatch(peer -> LinkRules.leadsTo(link, peer))))
+                .map(Health.Finding::detail);
+        return Stream.concat(lostFiles.problems().stream(), broken).toList();
+    }
+
+    private List<Health.Finding> linksToVoters() {
+        return ownLinks(links::votesWith);
+    }
+
+    private List<Health.Finding> ownLinks(Predicate<NodeId> toPeer) {
+        return links.brokenLinks().entrySet().stream()
+                .filter(link -> toPeer.test(link.getKey()))
+                .map(link -> LinkRules.broken(self, link.getKey(), link.getValue()))
+                .toList();
+    }
+
+    /** What an operator gets who names no group: the host's broken links, and its security. */
+    public HealthReport report() {
+        return HealthReport.of(linksToVoters()).with(security());
+    }
+
+    /** Sets the source of {@link #security}. */
+    public void watchSecurity(Supplier<SecurityReport> report) {
+        security = () -> Optional.of(report.get());
+    }
+
+    /** How the host protects its connections. May read files. */
+    public Optional<SecurityReport> security() {
+        return security.get();
     }
 
     /** Those of the policy are never cached, so that they follow an operator's command at once. */

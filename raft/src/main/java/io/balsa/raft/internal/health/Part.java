@@ -22,6 +22,7 @@ public enum Part {
     LEADER,
     CONTACT,
     NETWORK,
+    LINK,
     ZONE,
     DISK,
     STATE,
@@ -64,7 +65,7 @@ public enum Part {
     }
 
     public boolean isNamedBy(Health.Finding finding) {
-        return finding.part().equals(label());
+        return this == LINK ? LinkRules.isLink(finding) : finding.part().equals(label());
     }
 
     /** A finding about this part, whose detail is "node n1 " and the predicate. */

@@ -42,6 +42,14 @@ class HealthReportTest {
     }
 
     @Test
+    void securityAndTheLinkToALongNameArriveUnchanged() {
+        HealthReport report = with(List.of(LinkRules.broken(N1, NodeId.of("n".repeat(64)), "host:1: no answer yet")))
+                .with(Optional.of(new SecurityReport(
+                        true, true, false, List.of("0a", "0b"), Optional.of("0b"), Map.of("0b", 2, "0c", 1))));
+        assertThat(HealthReport.decode(report.encode())).contains(report);
+    }
+
+    @Test
     void theFieldsOfALaterVersionAreIgnored() {
         byte[] bytes = REPORT.encode();
         assertThat(HealthReport.decode(Arrays.copyOf(bytes, bytes.length + 9))).contains(REPORT);

@@ -150,6 +150,62 @@ class HealthVerdictTest {
                 .startsWith("node n3 uses 8.0 of its 8.0 MiB for watches");
     }
 
+    private void breakLink(int from, int to) {
+        findings.add(LinkRules.broken(ALL.get(from - 1), ALL.get(to - 1), "host:7101: its key is wrong"));
+    }
+
+    @Test
+    void aBrokenLinkBetweenFollowersIsAProblemAndLowersTheTolerance() {
+        breakLink(3, 2);
+        ClusterHealth health = health();
+        assertThat(health.problems())
+                .containsExactly("node n3 can't connect to node n2 at host:7101: its key is wrong");
+        assertThat(health.warnings()).isEmpty();
+        assertThat(health.isHealthy(OptionalInt.of(1))).isTrue();
+        assertThat(health.isHealthy(OptionalInt.of(2))).isFalse();
+        assertThat(health.summary(OptionalInt.empty()))
+                .isEqualTo("not healthy: n1 leads, 5 of 5 voters work, and the cluster survives 1 more failure;"
+                        + " not all of them reach each other");
+    }
+
+    @Test
+    void aLeaderWhoseFollowersAreAllCutOffFromEachOtherStillServes() {
+        for (int from = 2; from <= 5; from++) {
+            for (int to = from + 1; to <= 5; to++) {
+                breakLink(from, to);
+            }
+        }
+        assertThat(health().survives()).isZero();
+    }
+
+    @Test
+    void theLinksToAVoterThatIsDownOnlyExplainItsFailure() {
+        silentMillis.put(ALL.get(4), 9_000L);
+        Stream.of(4, 3, 2, 1).forEach(from -> breakLink(from, 5));
+        ClusterHealth health = health();
+        assertThat(health.isHealthy(OptionalInt.of(1))).isTrue();
+        assertThat(health.problems())
+                .containsExactly("the leader, n1, has not heard from node n5 for 9 s;"
+                        + " node n1 can't connect to node n5 at host:7101: its key is wrong");
+        assertThat(health.warnings()).isEmpty();
+    }
+
+    @Test
+    void aVoterThatIsRejectedSaysWhyItIsNotHeard() {
+        silentMillis.put(ALL.get(4), 9_000L);
+        breakLink(5, 1);
+        assertThat(health().problems()).singleElement().asString().contains("node n5 can't connect to node n1");
+    }
+
+    @Test
+    void theLinksOfALearnerDoNotCount() {
+        NodeId learner = NodeId.of("learner");
+        findings.add(LinkRules.broken(learner, N1, "host:7101: connection refused"));
+        findings.add(LinkRules.broken(ALL.get(1), learner, "host:7101: connection refused"));
+        assertThat(health().isHealthy()).isTrue();
+        assertThat(health().survives()).isEqualTo(2);
+    }
+
     private ClusterHealth health() {
         List<NodeStatus> answers = new ArrayList<>();
         for (NodeId id : ALL) {

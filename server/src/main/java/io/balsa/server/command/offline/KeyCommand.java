@@ -1,6 +1,7 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.internal.network.tls.ClusterKey;
+import io.balsa.raft.internal.network.tls.KeyIds;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Parameters;
         description = "Create a cluster key, and files for its clients.",
         synopsisSubcommandLabel = "COMMAND")
 @Subcommands(
-        value = {"create", "public", "client"},
-        classes = {KeyCommand.Create.class, KeyCommand.Public.class, KeyCommand.Client.class})
+        value = {"create", "public", "client", "ids"},
+        classes = {KeyCommand.Create.class, KeyCommand.Public.class, KeyCommand.Client.class, KeyCommand.Ids.class})
 public final class KeyCommand {
     private static void write(Path file, String text) {
         try {
@@ -83,6 +84,37 @@ public final class KeyCommand {
         public Integer call() {
             String text = ClusterKey.read(file).publicPart();
             output.print(new JsonObject().with("pem", text), text.lines().toList());
+            return ExitCode.OK.code();
+        }
+    }
+
+    /** {@code key ids}. */
+    @Command(
+            name = "ids",
+            description = {
+                "Print the IDs of the keys in a file.",
+                "These are the keys that its holder trusts, and the one that signs its certificate. `balsa status`"
+                        + " shows the same IDs for each node. They are no secret."
+            })
+    static final class Ids implements Callable<Integer> {
+        @Parameters(
+                paramLabel = "FILE",
+                description = "A cluster key, its public part, a client's file, or a file of CAs.")
+        private Path file;
+
+        @Mixin
+        private Output output;
+
+        @Override
+        public Integer call() {
+            KeyIds ids = KeyIds.read(file);
+            output.print(
+                    new JsonObject()
+                            .with("trustedKeys", ids.trusted())
+                            .with("signingKey", ids.signing().orElse(null)),
+                    List.of(
+                            "trusts " + String.join(",", ids.trusted()),
+                            "signs " + ids.signing().orElse("-")));
             return ExitCode.OK.code();
         }
     }

@@ -3,6 +3,8 @@ package io.balsa.raft.internal.group.metrics;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.health.HostMonitor;
+import io.balsa.raft.internal.health.LinkRules;
 import io.balsa.raft.internal.health.MemberRules;
 import io.balsa.raft.internal.health.Part;
 import io.balsa.raft.internal.network.tls.TlsContext;
@@ -48,6 +50,7 @@ public final class RaftMeters implements AutoCloseable {
     private final Runnable measureMore;
     private final List<Meter> meters = new ArrayList<>();
     private final List<PerFollower> perFollower;
+    private final SecurityMeters security;
 
     private final ReentrantLock measuring = new ReentrantLock();
     private volatile long measuredNanos = System.nanoTime() - INTERVAL_NANOS;
@@ -69,6 +72,7 @@ public final class RaftMeters implements AutoCloseable {
     public RaftMeters(
             RaftNode node,
             Optional<TlsContext> tls,
+            HostMonitor host,
             FailureCounts rejected,
             MeterRegistry registry,
             Tags tags,
@@ -98,6 +102,7 @@ public final class RaftMeters implements AutoCloseable {
                         "How long a member took to answer the leader's latest heartbeat",
                         "seconds",
                         (leader, member) -> member.roundTripMillis() / MILLIS_PER_SECOND));
+        security = new SecurityMeters(host::security, registry, tags);
         bindLeadership();
         bindMembers();
         bindLog();
@@ -137,6 +142,7 @@ public final class RaftMeters implements AutoCloseable {
                                         .toList(),
                                 true);
             }
+            security.measure();
             measureMore.run();
         } finally {
             measuring.unlock();
@@ -245,13 +251,19 @@ public final class RaftMeters implements AutoCloseable {
                     "0 if this part of the node is well, 1 for a warning, and 2 for a problem",
                     null,
                     tags.and("part", part.label()),
-                    own -> own.health().findings().stream()
+                    own -> findingsOf(own, part).stream()
                             .filter(part::isNamedBy)
                             .filter(finding -> finding.member().equals(own.id()) || MemberRules.isAboutContact(finding))
                             .mapToInt(finding -> finding.isProblem() ? 2 : 1)
                             .max()
                             .orElse(0));
         }
+    }
+
+    /** A node that is down breaks the links of all others, and raises an alert of its own. */
+    private static List<Health.Finding> findingsOf(RaftNode node, Part part) {
+        List<Health.Finding> all = node.health().findings();
+        return part == Part.LINK ? LinkRules.amongHeard(node.members().allVoters(), all) : all;
     }
 
     private void lag(Part part, Function<Health, Duration> lag) {
@@ -344,6 +356,7 @@ public final class RaftMeters implements AutoCloseable {
             if (!isClosed) {
                 isClosed = true;
                 perFollower.forEach(each -> each.gauges().register(List.of(), true));
+                security.close();
                 meters.forEach(registry::remove);
             }
         } finally {

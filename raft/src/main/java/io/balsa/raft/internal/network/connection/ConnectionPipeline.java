@@ -44,6 +44,9 @@ public final class ConnectionPipeline {
     public static void ofDialer(
             Channel channel, Tls tls, String host, long idleTimeoutMillis, HandshakeDialer handshake) {
         tls.addToDialer(channel.pipeline(), host);
+        if (tls.defersDialingTls()) {
+            handshake.announceAcceptTls();
+        }
         add(channel.pipeline(), idleTimeoutMillis, handshake);
     }
 

@@ -120,7 +120,7 @@ public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf
         frames.suspend();
         CompletableFuture<Decision> decision = refusal.isEmpty()
                 ? gate.decide(hello, context.channel())
-                : CompletableFuture.completedFuture(refuse(context.channel()));
+                : CompletableFuture.completedFuture(refuse(hello, context.channel()));
         if (!decision.isDone()) {
             context.channel().config().setAutoRead(false);
         }
@@ -163,10 +163,10 @@ public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf
         }
     }
 
-    private Decision refuse(Channel channel) {
+    private Decision refuse(Hello hello, Channel channel) {
         HelloReply reply = HelloReply.newBuilder()
                 .setVerdict(HelloReply.Verdict.WRONG_KIND)
-                .setReason(refusal)
+                .setReason(hello.getAcceptsTls() ? TlsPort.NEEDS_DIAL_TLS : refusal)
                 .build();
         return new Decision(hostOf(channel), reply, null, 0);
     }

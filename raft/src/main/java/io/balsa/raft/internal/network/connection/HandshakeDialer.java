@@ -47,11 +47,11 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
     public static final String SLOW = "SLOW";
     private static final String CLOSED = "CLOSED";
 
-    private final Hello hello;
     private final ProtocolVersions versions;
     private final int maxFrameBytes;
     private final long timeoutMillis;
     private final Outcome outcome;
+    private Hello hello;
     private ScheduledFuture<?> deadline;
     private boolean decided;
 
@@ -67,6 +67,11 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
     /** Whether a server that is starting or stopping also causes this reason of {@link Outcome#onRefused}. */
     public static boolean isTransient(String reason) {
         return reason.equals(SLOW) || reason.equals(CLOSED);
+    }
+
+    /** Lets a port that rejects plaintext say that this node lacks only the next step of its move. Call it before the connection opens. */
+    void announceAcceptTls() {
+        hello = hello.toBuilder().setAcceptsTls(true).build();
     }
 
     @Override

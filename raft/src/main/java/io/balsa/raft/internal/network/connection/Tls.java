@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 
 /** Puts TLS before the other handlers of a connection, or leaves it out. Thread-safe. */
 public final class Tls {
@@ -149,12 +150,23 @@ public final class Tls {
         return admission.anonymousNeedUser();
     }
 
+    /** The session of a connection at any port of this node; empty in plaintext. A node without TLS loads none of its classes. */
+    Optional<SSLSession> sessionOf(Channel channel) {
+        SslHandler handler = context.isEmpty() ? null : channel.pipeline().get(SslHandler.class);
+        return handler == null ? Optional.empty() : Optional.of(handler.engine().getSession());
+    }
+
     boolean acceptsPlainText() {
         return admission.insecure().filter(mode -> mode != InsecureMode.OPEN).isPresent();
     }
 
     private Optional<TlsContext> forDialing() {
-        return context.filter(any -> !admission.insecure().equals(Optional.of(InsecureMode.ACCEPT_TLS)));
+        return context.filter(any -> !defersDialingTls());
+    }
+
+    /** Whether this node has the files for TLS, but still dials in plaintext. */
+    boolean defersDialingTls() {
+        return admission.insecure().equals(Optional.of(InsecureMode.ACCEPT_TLS));
     }
 
     /** The files of TLS; empty for connections in plain text. */

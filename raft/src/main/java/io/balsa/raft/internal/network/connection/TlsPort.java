@@ -17,6 +17,11 @@ public enum TlsPort {
                     + " balsa key client or balsa key public (balsa: --cluster-key; Java:"
                     + " TlsOptions.clusterKey; Spring: balsa.cluster.key)";
 
+    /** For a node that has its files, and has skipped a step of the move to TLS. */
+    static final String NEEDS_DIAL_TLS =
+            "this port takes only TLS, and the node that connects still dials in plaintext: change its setting insecure"
+                    + " from accept_tls to dial_tls (Java: InsecureMode.DIAL_TLS), and restart it";
+
     private final boolean onlyNodes;
     private final String wayOut;
 

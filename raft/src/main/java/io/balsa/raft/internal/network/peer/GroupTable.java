@@ -151,6 +151,14 @@ final class GroupTable implements Introductions.Groups {
         return started.values().stream().anyMatch(group -> group.members().isMember(peer));
     }
 
+    /** Whether a group has voters with the names of both servers. */
+    boolean haveVoters(NodeId one, NodeId other) {
+        return started.values().stream()
+                .map(group ->
+                        group.members().allVoters().stream().map(NodeId::name).toList())
+                .anyMatch(voters -> voters.contains(one.name()) && voters.contains(other.name()));
+    }
+
     /** Lets each group ignore the servers that were removed from it, and returns all of these servers. */
     Set<NodeId> ignoreRemoved() {
         Set<NodeId> removed = new HashSet<>();

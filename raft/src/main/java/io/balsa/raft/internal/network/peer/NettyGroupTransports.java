@@ -16,6 +16,7 @@ import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.internal.port.GroupNames;
 import io.balsa.raft.internal.port.GroupTransports;
+import io.balsa.raft.internal.port.LinkSource;
 import io.balsa.raft.internal.port.MemberCommands;
 import io.balsa.raft.internal.port.Obstacle;
 import io.balsa.raft.internal.port.PeerDirectory;
@@ -43,7 +44,7 @@ import java.util.function.LongSupplier;
  * The port is open from the start of the first group until {@link #close}. A group that sends a lot leaves room in the queues for the
  * others. Thread-safe.
  */
-public class NettyGroupTransports implements GroupTransports, PeerDirectory, FallibleTask {
+public class NettyGroupTransports implements LinkSource, GroupTransports, PeerDirectory, FallibleTask {
     private static final Log LOG = Log.of(NettyGroupTransports.class);
 
     /** The name of the group of a process that has only one. */
@@ -132,7 +133,8 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
                 threads,
                 groups,
                 Objects.requireNonNull(tls, "tls"),
-                new RefusalLog(LOG, logClock));
+                new RefusalLog(LOG, logClock),
+                logClock);
     }
 
     // ---- groups ----------------------------------------------------------------------------------------------------
@@ -378,6 +380,16 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
     /** See {@link Transport#onNewDisks}. */
     public Map<NodeId, String> onNewDisks() {
         return connections.onNewDisks();
+    }
+
+    @Override
+    public Map<NodeId, String> brokenLinks() {
+        return connections.brokenLinks();
+    }
+
+    @Override
+    public boolean votesWith(NodeId peer) {
+        return groups.haveVoters(self.nodeId(), peer);
     }
 
     /** Why a peer can't be reached; empty if it can. */

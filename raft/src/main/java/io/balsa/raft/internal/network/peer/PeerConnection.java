@@ -40,6 +40,9 @@ import java.util.concurrent.TimeUnit;
 final class PeerConnection {
     private static final Log LOG = Log.of(PeerConnection.class);
 
+    /** A lost connection is usually back sooner. By then, a peer that has stopped is known to be silent. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final PeerConnections all;
     private final NodeId peer;
     private final EventLoop loop;
@@ -49,6 +52,10 @@ final class PeerConnection {
     private volatile HostAndPort connectedTo;
 
     private volatile Optional<Obstacle> obstacle = Optional.empty();
+    /** From when a missing connection counts as broken. Only a connection that was lost gets time to come back. */
+    private volatile long brokenNanos;
+    /** Whether the last attempt got no TCP connection. */
+    private volatile boolean isUnreachable;
     /** Why the last attempt at each address failed, for users. */
     private final Map<HostAndPort, String> failures = new ConcurrentHashMap<>();
 
@@ -73,6 +80,7 @@ final class PeerConnection {
     PeerConnection(PeerConnections all, NodeId peer) {
         this.all = all;
         this.peer = peer;
+        this.brokenNanos = all.nanoTime();
         this.loop = all.threads().nextLoop();
         TransportLimits limits = all.limits();
         this.outbox = new PeerOutbox(all, peer, loop);
@@ -128,6 +136,16 @@ final class PeerConnection {
     /** Why the last attempt to connect failed; empty if it succeeded, or before the first. */
     Optional<Obstacle> obstacle() {
         return obstacle;
+    }
+
+    /** The address and the cause, if the connection is missing for another reason than a short reconnect. */
+    Optional<String> whyBroken() {
+        if (isConnected() || all.nanoTime() - brokenNanos < 0) {
+            return Optional.empty();
+        }
+        String hint = isUnreachable ? " (it is down, or a firewall blocks the port)" : "";
+        return obstacle.map(last -> last.address() + ": " + last.reason() + hint)
+                .or(() -> all.addresses().of(peer).stream().findFirst().map(first -> first + ": no answer yet"));
     }
 
     Optional<String> rejectedDisk() {
@@ -282,6 +300,10 @@ final class PeerConnection {
         connecting = false;
         if (!closed) {
             rememberObstacle(plain);
+            isUnreachable = reason.equals("UNREACHABLE");
+            if (!isTransient) {
+                brokenNanos = all.nanoTime();
+            }
             String kind = reason + " " + target;
             String line = "can't connect to node " + peer + " at " + target + ": " + text;
             if (isTransient) {
@@ -329,6 +351,7 @@ final class PeerConnection {
             return;
         }
         current = null;
+        brokenNanos = all.nanoTime() + RECONNECT_NANOS;
         connectedTo = null;
         outbox.close();
         all.memberMessages().closed(peer);
@@ -437,6 +460,7 @@ final class PeerConnection {
                 // The groups were told, and log it once for all peers.
                 connecting = false;
                 rememberObstacle(refusal.orElse(text));
+                isUnreachable = false;
                 LOG.debug("node {} refuses this server: {}", peer, text);
                 scheduleNextAttempt();
             } else {

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * All connections between this server and its peers: a port that accepts theirs ({@link PeerGate}, {@link InboundPeer}), and one {@link
@@ -52,6 +53,7 @@ final class PeerConnections {
     private final GroupTable groups;
     private final Tls tls;
     private final RefusalLog refusals;
+    private final LongSupplier clock;
     final KnownPeersSaver saver;
     private final Introductions introductions;
     private final PeerFacts facts;
@@ -79,7 +81,8 @@ final class PeerConnections {
             NetworkThreads threads,
             GroupTable groups,
             Tls tls,
-            RefusalLog refusals) {
+            RefusalLog refusals,
+            LongSupplier clock) {
         this.identity = identity;
         this.bind = bind;
         this.limits = limits;
@@ -88,6 +91,7 @@ final class PeerConnections {
         this.groups = groups;
         this.tls = tls;
         this.refusals = refusals;
+        this.clock = clock;
         this.saver = new KnownPeersSaver(identity.nodeId(), knownPeers);
         this.facts = new PeerFacts(identity, knownPeers.formats());
         this.memberMessages = new NettyMemberMessages(identity.nodeId());
@@ -132,6 +136,11 @@ final class PeerConnections {
 
     RefusalLog refusals() {
         return refusals;
+    }
+
+    /** The time by which a failure counts as lasting. */
+    long nanoTime() {
+        return clock.getAsLong();
     }
 
     PeerAddresses addresses() {
@@ -365,6 +374,18 @@ final class PeerConnections {
     /** Why a peer can't be reached; empty if it can. */
     Optional<Obstacle> obstacle(NodeId peer) {
         return Optional.ofNullable(connections.get(peer)).flatMap(PeerConnection::obstacle);
+    }
+
+    /** See {@link io.balsa.raft.internal.port.LinkSource#brokenLinks}. Of the servers that had one name, only one can run. */
+    Map<NodeId, String> brokenLinks() {
+        Map<NodeId, String> broken = new TreeMap<>();
+        connections.forEach((peer, connection) ->
+                connection.whyBroken().ifPresent(cause -> broken.put(NodeId.of(peer.name()), cause)));
+        if (!broken.isEmpty()) {
+            broken.remove(NodeId.of(self().name()));
+            connected().forEach(peer -> broken.remove(NodeId.of(peer.name())));
+        }
+        return broken;
     }
 
     // ---- addresses -------------------------------------------------------------------------------------------------

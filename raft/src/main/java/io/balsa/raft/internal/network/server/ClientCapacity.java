@@ -2,6 +2,7 @@ package io.balsa.raft.internal.network.server;
 
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.network.connection.ProcessLimits;
+import io.balsa.raft.internal.network.connection.SecurityMeter;
 import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.MemoryShare;
@@ -37,6 +38,7 @@ public final class ClientCapacity {
     private final long regionBytes;
     private final MemoryShare connectionMemory;
     private final int connectionBytes;
+    private final SecurityMeter security;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong rejected = new AtomicLong();
 
@@ -53,6 +55,7 @@ public final class ClientCapacity {
         this.regionBytes = Math.min(32 << 20, Long.highestOneBit(Math.max(1 << 20, memory.heapBytes() / 2048) * 2 - 1));
         this.connectionMemory = memory.share(MemoryBudget.Use.CONNECTIONS);
         this.connectionBytes = tls.context().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+        this.security = new SecurityMeter(tls);
     }
 
     /**
@@ -104,6 +107,11 @@ public final class ClientCapacity {
     /** The connections of clients now, beside their limit. */
     public ConnectionCounts connections(int max) {
         return new ConnectionCounts(connections.get(), max, rejected.get());
+    }
+
+    /** Counts the same clients by their protection. */
+    public SecurityMeter security() {
+        return security;
     }
 
     TieredShare requests() {

@@ -116,6 +116,11 @@ final class ClientGate implements HandshakeAcceptor.Gate {
             if (isGreeting) {
                 return new Decision(host, welcome, null, 0);
             }
+            if (ClientPurpose.of(hello) == ClientPurpose.APPLICATION) {
+                // Members follow the mode of their nodes, and `balsa status` must not count itself.
+                capacity.security()
+                        .count(channel, HandshakeAcceptor.certificateOf(channel).isPresent());
+            }
             return accept(
                     host, welcome, channel, way == null ? found : way.serve(found, channel, ClientPurpose.of(hello)));
         };

@@ -125,7 +125,7 @@ public record GroupSummary(
                 .ifPresent(problem -> group.setProblem(problem.detail()));
         status.exclusion().ifPresent(why -> group.setProblem(why.detail()));
         for (Health.Finding finding : findings) {
-            if (!finding.member().equals(status.id()) || finding.isProblem()) {
+            if (!finding.member().equals(status.id()) || finding.isProblem() || Part.LINK.isNamedBy(finding)) {
                 continue;
             }
             if (Part.isAboutHost(finding)) {

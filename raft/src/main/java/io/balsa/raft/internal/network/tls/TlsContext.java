@@ -36,6 +36,7 @@ public final class TlsContext {
     // Guarded by this.
     private List<String> versions;
     private LoadedFiles files;
+    private KeyIds keyIds;
     private long lookedNanos = System.nanoTime();
     private long warnedNanos = lookedNanos;
     private volatile String lastFailure = "";
@@ -47,6 +48,7 @@ public final class TlsContext {
         this.node = node;
         this.versions = versions();
         this.files = LoadedFiles.read(options, node, wallTime.get());
+        this.keyIds = keyIdsOf(files);
         warnBeforeTheEnd();
     }
 
@@ -135,6 +137,25 @@ public final class TlsContext {
         } catch (CertificateException e) {
             throw new SSLException(e.getMessage(), e);
         }
+    }
+
+    /** The keys that new connections trust, and the one that has signed the certificate of this process. */
+    public synchronized KeyIds keyIds() {
+        LoadedFiles unused = current();
+        return keyIds;
+    }
+
+    /** The ID of the key that has signed a client's certificate, which {@link #certificateOf} has found valid. */
+    public Optional<String> keyOf(SSLSession client) {
+        List<X509Certificate> authorities = List.of(current().clients().getAcceptedIssuers());
+        return chainOf(client).flatMap(chain -> KeyIds.issuerOf(List.of(chain), authorities));
+    }
+
+    private static KeyIds keyIdsOf(LoadedFiles loaded) {
+        return KeyIds.of(
+                List.of(loaded.clients().getAcceptedIssuers()),
+                Stream.concat(loaded.own().stream(), loaded.chain().stream().map(ChainInUse.Link::certificate))
+                        .toList());
     }
 
     private static Optional<X509Certificate[]> chainOf(SSLSession session) {
@@ -252,8 +273,13 @@ public final class TlsContext {
             files = LoadedFiles.read(options, node, wallTime.get());
             versions = present;
             lastFailure = "";
+            KeyIds before = keyIds;
+            keyIds = keyIdsOf(files);
             if (hasChanged) {
-                LOG.info("TLS files have changed; new connections use {}", ownCertificate(files));
+                LOG.info(
+                        "TLS files have changed: {}; new connections use {}",
+                        keyIds.changeSince(before),
+                        ownCertificate(files));
                 warnBeforeTheEnd();
             }
         } catch (TlsFileException e) {

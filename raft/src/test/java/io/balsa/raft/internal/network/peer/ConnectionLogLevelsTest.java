@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The failed connections of starts, restarts, removals and rejoins are logged at INFO, and are warnings once they last. */
+/** The failed connections of starts, restarts, removals and rejoins are logged at INFO, and are warnings and broken links once they last. */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class ConnectionLogLevelsTest {
@@ -94,6 +94,34 @@ class ConnectionLogLevelsTest {
         for (String text : texts) {
             await(text).until(() -> log.levelsOf(text).contains("WARN"));
         }
+    }
+
+    @Test
+    void aLostConnectionIsABrokenLinkOnlyOnceItLasts() {
+        NettyTransport a = start(A);
+        try (NettyTransport b = start(B)) {
+            a.setPeer(B, local(b.port()));
+            await().until(() -> a.brokenLinks().isEmpty());
+        }
+        await().until(() -> a.obstacle(B)
+                .filter(last -> last.reason().equals("connection refused"))
+                .isPresent());
+        assertThat(a.brokenLinks()).isEmpty();
+        nanos.addAndGet(WarningGrace.NANOS);
+        assertThat(a.brokenLinks().get(B)).contains("127.0.0.1:", "connection refused", "firewall");
+    }
+
+    @Test
+    void aLinkThatHasNeverWorkedOrIsRejectedIsBrokenAtOnce() {
+        NettyTransport a = start(A);
+        a.setPeer(B, local(LocalPorts.free()));
+        assertThat(a.brokenLinks()).containsOnlyKeys(B);
+        try (NettyTransport b = start(B)) {
+            a.setPeer(B, local(b.port()));
+            await().until(() -> a.brokenLinks().isEmpty());
+        }
+        a.setPeer(B, local(start(NodeId.of("c")).port()));
+        await().untilAsserted(() -> assertThat(a.brokenLinks().get(B)).contains("whose address is wrong"));
     }
 
     @Test

@@ -43,7 +43,8 @@ class OutboundPeerTest {
             threads,
             new GroupTable(SELF),
             Tls.NONE,
-            new RefusalLog(Log.of(OutboundPeerTest.class)));
+            new RefusalLog(Log.of(OutboundPeerTest.class)),
+            System::nanoTime);
 
     /** An earlier version ignores the probe's field, and the kernel of a dead or frozen process responds to nothing. */
     @ParameterizedTest

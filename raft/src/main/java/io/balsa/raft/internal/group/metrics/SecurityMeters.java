@@ -1,0 +1,96 @@
+package io.balsa.raft.internal.group.metrics;
+
+import io.balsa.raft.internal.health.SecurityReport;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The meters of a {@link SecurityReport}. Their labels change with the keys, and their values are current when they are read. Not thread-safe. */
+final class SecurityMeters {
+    private record Family(MultiGauge gauges, String label, Function<SecurityReport, Map<String, Integer>> values) {}
+
+    private final Supplier<Optional<SecurityReport>> report;
+    private final MeterRegistry registry;
+    private final Tags tags;
+    private final List<Family> families;
+
+    SecurityMeters(Supplier<Optional<SecurityReport>> report, MeterRegistry registry, Tags tags) {
+        this.report = report;
+        this.registry = registry;
+        this.tags = tags;
+        List<String> transports = List.of(SecurityReport.TLS, SecurityReport.PLAINTEXT);
+        families = List.of(
+                family(
+                        "accepts",
+                        "1 if the node accepts connections of this kind",
+                        "transport",
+                        now -> flags(transports, now.accepts())),
+                family(
+                        "dials",
+                        "1 for the kind of the connections that the node opens",
+                        "transport",
+                        now -> flags(transports, List.of(now.dials()))),
+                family(
+                        "key.trusted",
+                        "1 for each key that the node trusts",
+                        "key",
+                        now -> flags(keysOf(now), now.trustedKeys())),
+                family(
+                        "key.signing",
+                        "1 for the key that has signed the node's certificate",
+                        "key",
+                        now -> flags(keysOf(now), now.signingKey().stream().toList())),
+                family(
+                        "clients",
+                        "Connected clients, in plaintext and by the key of their certificate",
+                        "key",
+                        SecurityReport::clients));
+        measure();
+    }
+
+    private Family family(
+            String name, String description, String label, Function<SecurityReport, Map<String, Integer>> values) {
+        return new Family(
+                MultiGauge.builder("balsa.security." + name)
+                        .description(description)
+                        .tags(tags)
+                        .register(registry),
+                label,
+                values);
+    }
+
+    /** A node without keys has the meters too, so that a query over all nodes shows it. */
+    private static List<String> keysOf(SecurityReport now) {
+        return now.trustedKeys().isEmpty() ? List.of("none") : now.trustedKeys();
+    }
+
+    private static Map<String, Integer> flags(List<String> all, List<String> set) {
+        Map<String, Integer> flags = new HashMap<>();
+        all.forEach(each -> flags.put(each, set.contains(each) ? 1 : 0));
+        return flags;
+    }
+
+    /** Adds the meters of new keys, and removes those of former ones. */
+    void measure() {
+        report.get()
+                .ifPresent(now ->
+                        families.forEach(family -> family.gauges.register(family.values.apply(now).keySet().stream()
+                                .map(name ->
+                                        MultiGauge.Row.of(Tags.of(family.label, name), () -> valueOf(family, name)))
+                                .toList())));
+    }
+
+    private int valueOf(Family family, String name) {
+        return report.get().map(family.values).map(values -> values.get(name)).orElse(0);
+    }
+
+    void close() {
+        families.forEach(family -> family.gauges.register(List.of(), true));
+    }
+}

@@ -45,7 +45,8 @@ public final class Hosts {
      * The hosts that are down or have lost their data, and the groups that lack a voter for that reason, as this host sees them. Also the
      * groups whose restore has not finished, this host's failed restores, and its replicas that have failed to start, halted or
      * {@linkplain RaftGroup#verify diverged}, and the files that it needs for a restart and has lost.
-     * Also each host that can't connect to another, if both vote in one group. The texts are for people. May wait for the disk.
+     * Also each host that can't connect to another, if both vote in one group. The texts are for people. May wait for
+     * the disk.
      */
     public List<String> problems() {
         return Stream.concat(HostsView.of(own.catalog()).problems().stream(), own.failedReplicas().stream())

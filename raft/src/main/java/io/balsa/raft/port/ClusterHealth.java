@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  * @param voters how many voters the cluster has
  * @param working how many of them work
  * @param survives how many of these may fail before the cluster stops, for lack of a quorum or by its {@code cap} settings; negative if it has stopped
- * @param problems a sentence for each voter that does not work, for each broken link between the others, and for each node that rejects new clients or requests
+ * @param problems a sentence for each voter that does not work, for each broken link between the others, and for each
+ *     node that rejects new clients or requests
  * @param warnings what may become a problem
  */
 public record ClusterHealth(
@@ -40,7 +41,8 @@ public record ClusterHealth(
     /**
      * Whether the cluster has a leader and works as well as asked.
      *
-     * @param failures how many more failures it must survive; if empty, all voters must work and reach each other, and all nodes must accept clients
+     * @param failures how many more failures it must survive; if empty, all voters must work and reach each other, and
+     *     all nodes must accept clients
      */
     public boolean isHealthy(OptionalInt failures) {
         return leader.isPresent() && (failures.isPresent() ? survives >= failures.getAsInt() : problems.isEmpty());

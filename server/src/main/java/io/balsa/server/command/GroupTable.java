@@ -123,7 +123,9 @@ final class GroupTable {
         return table;
     }
 
-    /** The view of the host that reaches the most others. A host that the named ones can't reach may be up for the rest. */
+    /**
+     * The view of the host that reaches the most others. A host that the named ones can't reach may be up for the rest.
+     */
     private static Optional<HostsView> bestView(
             HostConnections hosts, List<HostConnections.Report> ofNamed, List<HostAndPort> named) {
         List<HostConnections.Report> reports = new ArrayList<>(ofNamed);

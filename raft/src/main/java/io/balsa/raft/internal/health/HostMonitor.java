@@ -230,7 +230,10 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         }
     }
 
-    /** Adds the broken links among some members to a list, under the members' IDs. Those of this host are current, and come first. */
+    /**
+     * Adds the broken links among some members to a list, under the members' IDs. Those of this host are current, and
+     * come first.
+     */
     public void addLinks(List<NodeId> members, List<Health.Finding> to) {
         List<Health.Finding> all = new ArrayList<>();
         for (NodeId member : members) {
@@ -245,7 +248,10 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         to.addAll(LinkRules.among(members, all));
     }
 
-    /** The lost files and broken links of this host, and the broken links of others to the hosts that it reaches, as sentences. */
+    /**
+     * The lost files and broken links of this host, and the broken links of others to the hosts that it reaches, as
+     * sentences.
+     */
     public List<String> problems() {
         Set<NodeId> unreached = links.brokenLinks().keySet();
         Stream<String> broken = Stream.concat(

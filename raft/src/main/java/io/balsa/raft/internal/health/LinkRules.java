@@ -58,7 +58,10 @@ public final class LinkRules {
                 .toList();
     }
 
-    /** The broken links of a member that the leader hears, to others that it hears. All others have findings of their own. */
+    /**
+     * The broken links of a member that the leader hears, to others that it hears. All others have findings of their
+     * own.
+     */
     public static List<Health.Finding> amongHeard(List<NodeId> voters, List<Health.Finding> findings) {
         Set<NodeId> silent = findings.stream()
                 .filter(Part.CONTACT::isNamedBy)

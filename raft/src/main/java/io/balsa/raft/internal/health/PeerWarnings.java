@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Exchanges the warnings of hosts. They travel beside the groups, so they wake none, and a healthy host sends nothing. A sender repeats them each round,
- * and they expire when it stops. If a host reports that it can't connect to another, the others pass its warnings on to that one. Thread-safe.
+ * and they expire when it stops. If a host reports that it can't connect to another, the others pass its warnings on to
+ * that one. Thread-safe.
  */
 final class PeerWarnings implements MemberMessages.Receiver {
     static final String TOPIC = "host-warnings";

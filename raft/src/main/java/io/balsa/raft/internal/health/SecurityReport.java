@@ -47,7 +47,10 @@ public record SecurityReport(
         return dialsTls ? TLS : PLAINTEXT;
     }
 
-    /** Warns of nodes that another one would reject. Their links still work if they are older than the keys, or in plaintext. */
+    /**
+     * Warns of nodes that another one would reject. Their links still work if they are older than the keys, or in
+     * plaintext.
+     */
     public static List<String> mismatches(Map<NodeId, SecurityReport> nodes) {
         List<String> warnings = new ArrayList<>();
         Map<NodeId, SecurityReport> sorted = new TreeMap<>(nodes);

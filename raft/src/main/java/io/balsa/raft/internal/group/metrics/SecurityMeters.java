@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The meters of a {@link SecurityReport}. Their labels change with the keys, and their values are current when they are read. Not thread-safe. */
+/**
+ * The meters of a {@link SecurityReport}. Their labels change with the keys, and their values are current when they are
+ * read. Not thread-safe.
+ */
 final class SecurityMeters {
     private record Family(MultiGauge gauges, String label, Function<SecurityReport, Map<String, Integer>> values) {}
 

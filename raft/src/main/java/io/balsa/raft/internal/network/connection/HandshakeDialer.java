@@ -69,7 +69,10 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
         return reason.equals(SLOW) || reason.equals(CLOSED);
     }
 
-    /** Lets a port that rejects plaintext say that this node lacks only the next step of its move. Call it before the connection opens. */
+    /**
+     * Lets a port that rejects plaintext say that this node lacks only the next step of its move. Call it before the
+     * connection opens.
+     */
     void announceAcceptTls() {
         hello = hello.toBuilder().setAcceptsTls(true).build();
     }

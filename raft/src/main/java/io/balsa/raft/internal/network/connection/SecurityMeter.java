@@ -7,7 +7,10 @@ import io.netty.channel.Channel;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts the clients of all ports of a node by their protection, and reports that with the node's mode and keys. Thread-safe. */
+/**
+ * Counts the clients of all ports of a node by their protection, and reports that with the node's mode and keys.
+ * Thread-safe.
+ */
 public final class SecurityMeter {
     /** Its name among the services of a coordination node, where the HTTP port finds it. */
     public static final String SERVICE = "balsa-security";

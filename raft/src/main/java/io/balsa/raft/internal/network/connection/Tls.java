@@ -150,7 +150,10 @@ public final class Tls {
         return admission.anonymousNeedUser();
     }
 
-    /** The session of a connection at any port of this node; empty in plaintext. A node without TLS loads none of its classes. */
+    /**
+     * The session of a connection at any port of this node; empty in plaintext. A node without TLS loads none of its
+     * classes.
+     */
     Optional<SSLSession> sessionOf(Channel channel) {
         SslHandler handler = context.isEmpty() ? null : channel.pipeline().get(SslHandler.class);
         return handler == null ? Optional.empty() : Optional.of(handler.engine().getSession());

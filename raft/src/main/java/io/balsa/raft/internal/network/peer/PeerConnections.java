@@ -376,7 +376,10 @@ final class PeerConnections {
         return Optional.ofNullable(connections.get(peer)).flatMap(PeerConnection::obstacle);
     }
 
-    /** See {@link io.balsa.raft.internal.port.LinkSource#brokenLinks}. Of the servers that had one name, only one can run. */
+    /**
+     * See {@link io.balsa.raft.internal.port.LinkSource#brokenLinks}. Of the servers that had one name, only one can
+     * run.
+     */
     Map<NodeId, String> brokenLinks() {
         Map<NodeId, String> broken = new TreeMap<>();
         connections.forEach((peer, connection) ->

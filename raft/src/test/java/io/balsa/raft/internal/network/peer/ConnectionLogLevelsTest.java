@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The failed connections of starts, restarts, removals and rejoins are logged at INFO, and are warnings and broken links once they last. */
+/**
+ * The failed connections of starts, restarts, removals and rejoins are logged at INFO, and are warnings and broken
+ * links once they last.
+ */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class ConnectionLogLevelsTest {

@@ -54,8 +54,8 @@ final class PeerConnection {
     private volatile Optional<Obstacle> obstacle = Optional.empty();
     /** From when a missing connection counts as broken. Only a connection that was lost gets time to come back. */
     private volatile long brokenNanos;
-    /** Whether the last attempt got no TCP connection. */
-    private volatile boolean isUnreachable;
+    /** The address and cause of a failure since the last connection. A former address hides none of the likely one. */
+    private volatile Optional<String> cause = Optional.empty();
     /** Why the last attempt at each address failed, for users. */
     private final Map<HostAndPort, String> failures = new ConcurrentHashMap<>();
 
@@ -143,9 +143,17 @@ final class PeerConnection {
         if (isConnected() || all.nanoTime() - brokenNanos < 0) {
             return Optional.empty();
         }
-        String hint = isUnreachable ? " (it is down, or a firewall blocks the port)" : "";
-        return obstacle.map(last -> last.address() + ": " + last.reason() + hint)
-                .or(() -> all.addresses().of(peer).stream().findFirst().map(first -> first + ": no answer yet"));
+        return cause.or(() -> likelyAddress().map(address -> address + ": no answer yet"));
+    }
+
+    private Optional<HostAndPort> likelyAddress() {
+        return all.addresses().of(peer).stream().findFirst();
+    }
+
+    private void rememberCause(String plain) {
+        if (cause.isEmpty() || likelyAddress().equals(Optional.of(target))) {
+            cause = Optional.of(target + ": " + plain);
+        }
     }
 
     Optional<String> rejectedDisk() {
@@ -300,7 +308,8 @@ final class PeerConnection {
         connecting = false;
         if (!closed) {
             rememberObstacle(plain);
-            isUnreachable = reason.equals("UNREACHABLE");
+            rememberCause(
+                    reason.equals("UNREACHABLE") ? plain + " (it is down, or a firewall blocks the port)" : plain);
             if (!isTransient) {
                 brokenNanos = all.nanoTime();
             }
@@ -414,6 +423,7 @@ final class PeerConnection {
             all.addresses().putFirst(peer, target);
             all.refusals().forget(peer.value());
             obstacle = Optional.empty();
+            cause = Optional.empty();
             if (welcome.reply().getAdded()) {
                 all.groups().added();
             }
@@ -460,7 +470,7 @@ final class PeerConnection {
                 // The groups were told, and log it once for all peers.
                 connecting = false;
                 rememberObstacle(refusal.orElse(text));
-                isUnreachable = false;
+                rememberCause(refusal.orElse(text));
                 LOG.debug("node {} refuses this server: {}", peer, text);
                 scheduleNextAttempt();
             } else {

@@ -80,7 +80,11 @@ public final class Monitoring implements AutoCloseable {
         Optional<TlsContext> context = policy.servesHttps() ? policy.tls().map(openTls) : Optional.empty();
         metrics = new MetricsPage(dataDirectory, config.interval());
         pages.addQuick("/livez", probes::live).addQuick("/readyz", probes::ready);
-        pages.addFixed("/metrics", guarded(Content.NUMBERS, this::scrape));
+        pages.addFixed("/metrics", guarded(Content.NUMBERS, call -> {
+            // The metrics show the expiry of the node's certificate, so this port must not keep an older one.
+            context.ifPresent(TlsContext::refresh);
+            return scrape(call);
+        }));
         pages.markEssential("GET /metrics");
         api.essential().forEach(pages::markEssential);
         addConsoleFile("/", () -> file("console.html", "text/html; charset=utf-8"));
@@ -163,18 +167,19 @@ public final class Monitoring implements AutoCloseable {
     }
 
     private CompletableFuture<Page> scrape(Call call) {
-        // A scraper on loopback gets no less than one on another host.
-        boolean isPlainAndAnonymous = call.protection() == Protection.LOOPBACK
-                && policy.needsUser(call.protection())
-                && !call.headers().contains(HttpHeaderNames.AUTHORIZATION);
-        if (!gate.isOpen() || !policy.allows(call.protection(), Content.NAMES) || isPlainAndAnonymous) {
+        // A scraper on loopback or with HTTPS gets no less than one in plain text on another host.
+        boolean isOpen = policy.showsNumbersToAll();
+        boolean isStranger =
+                policy.needsUser(call.protection()) && !call.headers().contains(HttpHeaderNames.AUTHORIZATION);
+        if (!gate.isOpen() || !policy.allows(call.protection(), Content.NAMES) || (isOpen && isStranger)) {
             return CompletableFuture.completedFuture(metrics.withoutNames());
         }
         return gate.answer(
-                call,
-                "/metrics",
-                user -> CompletableFuture.completedFuture(
-                        user.mayListAllLocks() ? metrics.page() : metrics.withoutNames()));
+                        call,
+                        "/metrics",
+                        user -> CompletableFuture.completedFuture(
+                                user.mayListAllLocks() ? metrics.page() : metrics.withoutNames()))
+                .thenApply(page -> isOpen && page.status() != Page.OK ? metrics.withoutNames() : page);
     }
 
     private void add(Api api) {

@@ -56,6 +56,11 @@ record PortPolicy(Optional<TlsOptions> tls, boolean isHttpsOnly, Optional<Insecu
         };
     }
 
+    /** Whether plain text gives the metrics without lock names to every client. HTTPS then serves no less. */
+    boolean showsNumbersToAll() {
+        return allows(Protection.NONE, Content.NUMBERS) && !allows(Protection.NONE, Content.NAMES);
+    }
+
     /** Whether the client must be a user of the cluster, so that it is rejected while there are none. */
     boolean needsUser(Protection connection) {
         if (tls.isEmpty() || (isMovingToTls() && !isHttpsOnly)) {

@@ -39,7 +39,9 @@ class HttpClusterKeyTest {
                 .succeeded();
         Files.writeString(
                 directory.resolve("public.pem"), Cli.run("key", "public", key).succeeded());
-        Path config = new NodePlace().configure("c", directory.resolve("n1"), "http: {endpoints: ['127.0.0.1:0']}");
+        Path config = new NodePlace()
+                .configure(
+                        "c", directory.resolve("n1"), "http: {endpoints: ['127.0.0.1:0'], allowed_hosts: [192.0.2.7]}");
         Files.writeString(config, Files.readString(config).replace("cluster: {", "cluster: {key: '" + key + "', "));
         try (ServedNode node = ServedNode.start(config);
                 StateClient application = node.node().withoutSession(SessionOptions.defaults())) {
@@ -50,6 +52,7 @@ class HttpClusterKeyTest {
             assertThat(curl(https + read, "--cert", "shop.pem")).contains("its-value");
             assertThat(curl(plain + "/livez")).contains("live");
             assertThat(curl(plain + "/metrics")).contains("balsa_state_size_bytes");
+            assertEachScraperGetsMetrics(https + "/metrics");
             for (String port : List.of(plain, https)) {
                 assertThat(curl(port + read)).contains("unauthenticated", "balsa user add");
             }
@@ -58,11 +61,24 @@ class HttpClusterKeyTest {
             for (String port : List.of(plain, https)) {
                 assertThat(curl(port + read, "--user", "alice:secret")).contains("its-value");
             }
+            assertEachScraperGetsMetrics(https + "/metrics");
+            // The certificate has the allowed hosts. The connection still goes to loopback.
+            String port = node.http().toString().replaceFirst(".*:", ":");
+            assertThat(curl("https://192.0.2.7" + port + "/livez", "--connect-to", "::127.0.0.1:"))
+                    .contains("live");
+        }
+    }
+
+    private void assertEachScraperGetsMetrics(String url) throws IOException {
+        for (String output : List.of(
+                curl(url), curl(url, "--cert", "shop.pem"), curl(url, "--header", "Authorization: Bearer revoked"))) {
+            assertThat(output).contains("balsa_state_size_bytes");
         }
     }
 
     private String curl(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("curl", "-sS", "--max-time", "60", "--cacert", "public.pem"));
+        List<String> command =
+                new ArrayList<>(List.of("curl", "-sS", "--max-time", "60", "--noproxy", "*", "--cacert", "public.pem"));
         command.addAll(List.of(arguments));
         Process curl = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -83,5 +99,17 @@ class HttpClusterKeyTest {
         assertThat(Content.values())
                 .filteredOn(content -> closed.allows(Protection.NONE, content))
                 .containsExactly(Content.NUMBERS);
+    }
+
+    @Test
+    void httpsOpensTheMetricsOnlyWherePlainTextDoes() {
+        Optional<TlsOptions> key = Optional.of(TlsOptions.clusterKey(directory.resolve("cluster.pem")));
+        assertThat(new PortPolicy(key, false, Optional.empty()).showsNumbersToAll())
+                .isTrue();
+        assertThat(List.of(
+                        PortPolicy.PLAIN,
+                        new PortPolicy(key, true, Optional.empty()),
+                        new PortPolicy(key, false, Optional.of(InsecureMode.DIAL_TLS))))
+                .noneMatch(PortPolicy::showsNumbersToAll);
     }
 }

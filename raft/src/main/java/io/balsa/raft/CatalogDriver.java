@@ -229,6 +229,11 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
     }
 
     @Override
+    public Optional<String> distrustOf(NodeId host) {
+        return transports.distrustOf(host);
+    }
+
+    @Override
     public void forget(NodeId host) {
         transports.forgetHost(host);
     }

@@ -14,7 +14,11 @@ final class ModuleGroups implements AutoCloseable {
     private final String address;
     private final RaftGroups groups;
 
-    /** Opens the host with this address. A host that is new to a running cluster needs {@code join()}. */
+    /**
+     * Opens the host with this address. A host that is new to a running cluster needs {@code join()}. If it has a
+     * certificate of its own, the others reject it until one of them adds it: run {@code balsa host add} once it is
+     * open. With a cluster key, it needs no such step.
+     */
     ModuleGroups(RaftGroups.Builder builder, String address) {
         this.address = address;
         this.groups = builder.eachGroup(this::setUp).open();

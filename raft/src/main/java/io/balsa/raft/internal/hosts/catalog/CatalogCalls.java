@@ -141,7 +141,9 @@ public final class CatalogCalls {
             if (!catalog.isQuorum(catalog.responded(name))) {
                 why += "; " + catalog.whyNoQuorum(catalog.responded(name));
             } else if (!catalog.confirmations.canStop(catalog.reachable(), name.known.voters())) {
-                why += "; the group lacks a majority. If hosts have lost their data for good, see `balsa host abandon`";
+                why += "; the group lacks a majority"
+                        + catalog.distrustAmong(silent)
+                                .orElse(". If hosts have lost their data for good, see `balsa host abandon`");
             }
             if (!silent.isEmpty() && begun == null) {
                 why += ManualStarts.TO_CONNECT;

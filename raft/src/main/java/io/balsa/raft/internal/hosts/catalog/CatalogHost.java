@@ -35,6 +35,11 @@ public interface CatalogHost {
     /** Stays connected to a host. Ignores a malformed address. */
     void connect(NodeId host, String address);
 
+    /** Why a host that runs is not connected, if the cause is a certificate or a TLS setting. */
+    default Optional<String> distrustOf(NodeId host) {
+        return Optional.empty();
+    }
+
     /** Stops dialing a former host, if it is down. */
     void forget(NodeId host);
 

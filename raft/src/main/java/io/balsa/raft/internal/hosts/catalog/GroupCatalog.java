@@ -140,7 +140,16 @@ public final class GroupCatalog {
         return those + " are no quorum of the hosts " + roster().members()
                 + (isQuorum(reachable())
                         ? "; enough others are connected, but have not responded"
-                        : "; start the others, or if their data is lost for good, see `balsa host abandon`");
+                        : distrustAmong(roster().members())
+                                .orElse("; start the others, or if their data is lost for good,"
+                                        + " see `balsa host abandon`"));
+    }
+
+    /** A clause about the first of these hosts that runs, but is cut off by a certificate or a TLS setting. */
+    Optional<String> distrustAmong(Collection<NodeId> others) {
+        return others.stream()
+                .flatMap(other -> host.distrustOf(other).map(why -> "; host " + other + " runs, but " + why).stream())
+                .findFirst();
     }
 
     /** This host, and those of any version that are connected to it. */

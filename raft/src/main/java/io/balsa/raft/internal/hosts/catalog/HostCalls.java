@@ -156,9 +156,10 @@ public final class HostCalls {
         boolean isUp(NodeId name) {
             return require(
                     catalog.hosts.agreeing().contains(name),
-                    "host " + name
-                            + " does not respond; start it with a list of the other hosts, and with join() if it is new"
-                            + ManualStarts.TO_CONNECT);
+                    "host " + name + " does not respond"
+                            + catalog.distrustAmong(List.of(name))
+                                    .orElse("; start it with a list of the other hosts, and with join() if it is new"
+                                            + ManualStarts.TO_CONNECT));
         }
 
         /** Reports the progress, which restarts the timeout. Returns whether no group is left. */
@@ -231,6 +232,12 @@ public final class HostCalls {
             }
             Optional<String> disk = catalog.host.rejectedDiskOf(host).filter(other -> !other.equals(entry().disk()));
             if (!hasQuorum() || (disk.isEmpty() && !isUp(host))) {
+                if (host.equals(catalog.self)
+                        && address.isPresent()
+                        && catalog.distrustAmong(catalog.roster().members()).isPresent()) {
+                    obstacle += ". A host can add itself only if the others accept its certificate; one of them can add"
+                            + " it by name: `balsa host add " + host + " " + address.get() + "`";
+                }
                 return false;
             } else if (disk.isPresent() && address.isPresent() && entry().isMember()) {
                 throw failure(HostsView.whyRejected(host));

@@ -45,6 +45,7 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
     }
 
     public static final String SLOW = "SLOW";
+    public static final String TLS = "TLS";
     private static final String CLOSED = "CLOSED";
 
     private final ProtocolVersions versions;
@@ -133,7 +134,7 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
         if (failure instanceof MalformedFrameException) {
             fail(context, "MALFORMED", "it answered with " + failure.getMessage());
         } else if (failure instanceof TlsException) {
-            fail(context, TlsFailure.isDisconnect(failure) ? CLOSED : "TLS", failure.getMessage());
+            fail(context, TlsFailure.isDisconnect(failure) ? CLOSED : TLS, failure.getMessage());
         } else if (failure instanceof IOException) {
             fail(context, CLOSED, "the handshake failed: " + Sockets.reasonOf(failure));
         } else {

@@ -187,6 +187,11 @@ public class NettyGroupTransports implements LinkSource, GroupTransports, PeerDi
         return connections.connectionTo(host).flatMap(PeerConnection::rejectedDisk);
     }
 
+    /** Why a host that runs is not connected, if the cause is a certificate or a TLS setting. */
+    public Optional<String> distrustOf(NodeId host) {
+        return connections.connectionTo(host).flatMap(PeerConnection::distrust);
+    }
+
     /** Whether a peer rejects the data directory of this host now. */
     public boolean isOwnDiskRejected() {
         return connections.isOwnDiskRejected();

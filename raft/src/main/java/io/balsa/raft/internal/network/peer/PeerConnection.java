@@ -65,6 +65,9 @@ final class PeerConnection {
     /** Whether the peer rejected this server's data directory at the last attempt. */
     private volatile boolean rejectsOwnDisk;
 
+    /** Whether the last attempt that failed did so over TLS or a certificate, so that a process runs there. */
+    private volatile boolean isDistrusted;
+
     private volatile boolean closed;
     // Used on the event loop only.
     private Channel current;
@@ -154,6 +157,11 @@ final class PeerConnection {
         if (cause.isEmpty() || likelyAddress().equals(Optional.of(target))) {
             cause = Optional.of(target + ": " + plain);
         }
+    }
+
+    /** Why the last attempt failed, if one side rejected the other's certificate or TLS settings. */
+    Optional<String> distrust() {
+        return obstacle.filter(any -> isDistrusted).map(Obstacle::reason);
     }
 
     Optional<String> rejectedDisk() {
@@ -307,6 +315,7 @@ final class PeerConnection {
     private void failed(String reason, String text, String plain, boolean isTransient) {
         connecting = false;
         if (!closed) {
+            isDistrusted = reason.equals(HandshakeDialer.TLS) || reason.equals(HelloReply.Verdict.WRONG_KIND.name());
             rememberObstacle(plain);
             rememberCause(
                     reason.equals("UNREACHABLE") ? plain + " (it is down, or a firewall blocks the port)" : plain);

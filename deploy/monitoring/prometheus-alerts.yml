@@ -138,7 +138,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate chain of node {{ $labels.node }} of cluster {{ $labels.cluster }} ends in {{ $value | humanizeDuration }}"
-          description: "After that, other nodes and clients may reject the node. balsa health names the certificate, which may be that of a CA. Replace the file; no restart is needed."
+          description: "After that, other nodes and clients may reject the node. balsa health names the certificate, which may be that of a CA. Replace the file, or restore that of the cluster key; no restart is needed."
       # A new leader may reject a burst of retries. The window is shorter than the delay, so one burst raises no alert.
       - alert: BalsaRefusesRequests
         expr: sum by (cluster, node, kind, reason) (rate(balsa_requests_failed_total{reason=~"busy|no_room|unavailable|unknown"}[2m])) > 1

@@ -127,11 +127,17 @@ public final class HttpApi {
      */
     static <T> Map<String, Object> listed(
             String field, List<T> found, Function<T, Map<String, Object>> json, Function<T, String> cursor) {
-        boolean more = found.size() > MOST;
+        Optional<String> last = found.size() > MOST ? Optional.of(cursor.apply(found.get(MOST - 1))) : Optional.empty();
+        return page(field, first(found), json, last);
+    }
+
+    /** @param last the parameter {@code after} of the next page, if there is one */
+    static <T> Map<String, Object> page(
+            String field, List<T> items, Function<T, Map<String, Object>> json, Optional<String> last) {
         return new JsonObject()
-                .with(field, first(found).stream().map(json).toList())
-                .with("more", more)
-                .withPresent("last", more ? Optional.of(cursor.apply(found.get(MOST - 1))) : Optional.empty());
+                .with(field, items.stream().map(json).toList())
+                .with("more", last.isPresent())
+                .withPresent("last", last);
     }
 
     private static Map<String, Object> lock(StateClient client, String name) {

@@ -27,6 +27,9 @@ final class ServiceSearch {
             .optional("name", "id", "tag", "version", "healthyOnly", "unhealthyOnly", "consistency")
             .optionalOrEmpty("prefix", "after");
 
+    /** A request ends its page after it has checked this many instances, even if few of them match. */
+    private static final int MAX_CHECKED = 5_000;
+
     private ServiceSearch() {}
 
     static Map<String, Object> page(CoordinationNode node, StateClient client, ApiRequest request) {
@@ -47,6 +50,7 @@ final class ServiceSearch {
         ReadConsistency consistency = HttpValues.consistency(request, ListConsistency.ofService(node, name));
         List<RegisteredService> found = new ArrayList<>();
         Optional<ServiceInstance> last = startOf(request.parameter("after", ""), name, prefix, id);
+        int checked = 0;
         do {
             ServicePage page = (unhealthyOnly
                             ? client.unhealthyServicePageAsync(name, last, HttpApi.MOST + 1, consistency)
@@ -59,7 +63,11 @@ final class ServiceSearch {
                     .filter(filter)
                     .forEach(found::add);
             last = page.more() ? Optional.of(page.last()).filter(isInRange) : Optional.empty();
-        } while (last.isPresent() && found.size() <= HttpApi.MOST);
+            checked += page.services().size();
+        } while (last.isPresent() && found.size() <= HttpApi.MOST && checked < MAX_CHECKED);
+        if (last.isPresent() && found.size() <= HttpApi.MOST) {
+            return HttpApi.page("services", found, ServiceJson::of, last.map(ServiceSearch::cursorOf));
+        }
         return HttpApi.listed("services", found, ServiceJson::of, service -> cursorOf(service.instance()));
     }
 

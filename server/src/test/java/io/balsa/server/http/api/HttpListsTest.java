@@ -119,6 +119,23 @@ class HttpListsTest {
     }
 
     @Test
+    void aFilterThatMatchesFewInstancesEndsItsPageEarly() {
+        List<Session> owners = List.of(session(), session());
+        List<Integer> rare = List.of(0, 5_049, 5_050, MANY - 1);
+        createMany(i -> owners.get(i % 2)
+                .services()
+                .registerAsync(ServiceInstance.of("s", "i" + (10_000 + i), "10.0.0.9", 1)
+                        .withVersion(rare.contains(i) ? "2" : "1")));
+
+        assertThat(HttpApiClient.of(port.addresses().get(0))
+                        .get("/v1/services?tag=none")
+                        .json())
+                .isEqualTo(Map.of("services", List.of(), "more", true, "last", "s/i15049"));
+        assertThat(listed("services", "tag=none", "id")).isEmpty();
+        assertThat(listed("services", "version=2", "id")).containsExactly("i10000", "i15049", "i15050", "i20299");
+    }
+
+    @Test
     void findsSagasByThePrefixOfNameAndId() {
         Saga<String> saga = Saga.named("order")
                 .neverRetry(IllegalStateException.class)

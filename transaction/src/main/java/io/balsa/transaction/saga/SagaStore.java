@@ -220,12 +220,18 @@ final class SagaStore {
 
     /** The first keys that begin with a text, without it, and after one of them. */
     CompletableFuture<List<String>> restsOf(String prefix, String after, int most) {
-        KeyRange range =
-                KeyRange.of(prefix).after(after.isEmpty() ? "" : prefix + after).first(most);
-        return keyValues.listAsync(range, ReadConsistency.LINEARIZABLE).thenApply(keys -> keys.stream()
+        return keysBelow(prefix, "", after, most).thenApply(keys -> keys.stream()
                 .map(KeyInfo::key)
                 .map(key -> key.substring(prefix.length()))
                 .toList());
+    }
+
+    /** The first keys of a folder, without their values. The prefix and the key to start after lack the folder. */
+    CompletableFuture<List<KeyInfo>> keysBelow(String folder, String prefix, String after, int count) {
+        KeyRange range = KeyRange.of(folder + prefix)
+                .after(after.isEmpty() ? "" : folder + after)
+                .first(count);
+        return keyValues.listAsync(range, ReadConsistency.LINEARIZABLE);
     }
 
     /** Adds the first records of a range, in the order of their ids. */

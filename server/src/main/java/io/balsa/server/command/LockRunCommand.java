@@ -33,14 +33,21 @@ import picocli.CommandLine.Parameters;
         description = {
             "Run a command while holding a lock.",
             "The lock is renewed while the job runs: the command and the processes that it starts. A job that is "
-                    + "told to stop, loses its lock or loses its balsa has ended before the lock can be granted again. "
-                    + "Daemons that remain after a normal exit keep running.",
+                    + "told to stop, loses its lock, or whose balsa is killed or frozen has ended before the lock can "
+                    + "be granted again.",
             "SIGINT and SIGTERM go to the command and, once it exits, to the rest of the job. After SIGHUP, or if the "
-                    + "lock can't be renewed, the job gets SIGTERM, then SIGKILL.",
-            "Only fencing covers a frozen host or balsa, a forced release, a job under sudo or in a container, an "
-                    + "orphan that has cleared its environment (on macOS and Windows, any orphan), and a killed balsa "
-                    + "on Windows. So pass BALSA_LOCK_TOKEN to the protected resource, which should reject a "
-                    + "token lower than one it has seen.",
+                    + "lock can't be renewed, the job gets SIGTERM, then SIGKILL. If balsa is frozen, as by Ctrl-Z, "
+                    + "the job gets SIGKILL just before the lease expires.",
+            "Daemons that remain after a normal exit keep running. An exit code from 129 to 192 means a signal, and "
+                    + "stops the rest of the job. On Linux, that spares a daemon that had already left both the "
+                    + "command's process tree and its session, as with setsid -f. If balsa itself got a signal, only "
+                    + "exit code 0 spares a daemon: one that began after the signal, in a new session. A lost lock "
+                    + "spares none.",
+            "Only fencing covers a frozen host or container, a forced release, a job under sudo or in its own "
+                    + "container, a process that loses both its parent and its environment within half a second of "
+                    + "its start (on macOS and Windows, its parent alone), and a killed or frozen balsa on Windows. "
+                    + "So pass BALSA_LOCK_TOKEN to the protected resource, which should reject a token lower than "
+                    + "one it has seen.",
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
         })
 final class LockRunCommand extends ClusterCommand {

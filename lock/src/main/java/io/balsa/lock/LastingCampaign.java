@@ -68,6 +68,17 @@ final class LastingCampaign implements Registration {
         return unlessOwn(leadership.stopped());
     }
 
+    /** Notes that the listener has had its time to stop, so that the session's close does not wait for it again. */
+    void stopWaiting() {
+        Leadership leadership;
+        synchronized (this) {
+            leadership = present;
+        }
+        if (leadership != null) {
+            leadership.stopped().complete(null);
+        }
+    }
+
     /** Enters the election. */
     void stand() {
         synchronized (this) {

@@ -180,17 +180,23 @@ public final class LeaderElection implements AutoCloseable {
      *
      * <p>This method waits for {@code onDeposed} for at most 10 s, unless that listener itself calls it. It waits for the
      * cluster's answer for at most 1 s, because a cluster without a majority gives none. {@link Session#close} waits
-     * for {@code onDeposed} in the same way.
+     * for {@code onDeposed} in the same way, unless this method has already done so.
      */
     @Override
     public void close() {
+        close(SessionWork.Kind.LEADERSHIP.timeout());
+    }
+
+    /** @param timeout how long listeners have to stop the leader's work */
+    void close(Duration timeout) {
         closed = true;
         List<LastingCampaign> campaigns = List.copyOf(lasting);
         campaigns.forEach(LastingCampaign::close);
         single.close();
         CompletableFuture<Void> ended = CompletableFuture.allOf(
                 campaigns.stream().map(LastingCampaign::ended).toArray(CompletableFuture[]::new));
-        if (!Uninterrupted.await(ended, SessionWork.Kind.LEADERSHIP.timeout().toNanos())) {
+        if (!Uninterrupted.await(ended, timeout.toNanos())) {
+            campaigns.forEach(LastingCampaign::stopWaiting);
             LOG.warn(
                     "a listener of election '{}' still stops the leader's work; this process holds the election until that is done,"
                             + " or the session is closed",

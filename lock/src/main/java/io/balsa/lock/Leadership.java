@@ -19,7 +19,7 @@ final class Leadership extends ForwardingLease {
     /** Completed when the leadership is over: with true if this process resigned, false if the lock was lost. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
-    /** Completed when the listener has stopped the leader's work. */
+    /** Completed when the listener has stopped the leader's work, or its time for that is over. */
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     // Guarded by this.

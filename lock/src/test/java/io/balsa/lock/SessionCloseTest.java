@@ -80,8 +80,9 @@ class SessionCloseTest {
         }
     }
 
-    private void lead(Runnable onElected, Runnable onDeposed) {
-        LeaderElection.of(wrapped, "election", "one", HOUR).keepCampaigning(new LeadershipListener() {
+    private LeaderElection lead(Runnable onElected, Runnable onDeposed) {
+        LeaderElection election = LeaderElection.of(wrapped, "election", "one", HOUR);
+        election.keepCampaigning(new LeadershipListener() {
             @Override
             public void onElected(LockLease lease) {
                 started.complete(null);
@@ -99,6 +100,7 @@ class SessionCloseTest {
             }
         });
         started.join();
+        return election;
     }
 
     /** Whether a close on the calling thread would have to wait. It stops the work, as the close does. */
@@ -205,6 +207,20 @@ class SessionCloseTest {
                 () -> {});
         assertThat(ended).succeedsWithin(TestTimeouts.DEFAULT);
         assertThat(waits).isCompletedWithValue(false);
+    }
+
+    @Test
+    void aLeaderThatHasOutlastedTheCloseOfItsElectionIsNotAwaitedAgain() {
+        CompletableFuture<Void> hanging = new CompletableFuture<>();
+        LeaderElection election = lead(() -> {}, hanging::join);
+        try {
+            assertThat(wouldWait()).isTrue();
+            election.close(Duration.ZERO);
+            assertThat(wouldWait()).isFalse();
+            assertThat(observer.locks().show("election").isHeld()).isTrue();
+        } finally {
+            hanging.complete(null);
+        }
     }
 
     @Test

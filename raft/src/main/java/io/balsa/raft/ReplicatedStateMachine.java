@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Method;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -203,9 +202,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         return input.readAllBytes();
     }
 
-    /** Whether {@code writeState} has written exactly these bytes into a snapshot. */
-    static boolean holds(HeldBytes snapshot, byte[] state) throws IOException {
-        return snapshot.size() == HEADER_BYTES + state.length && Arrays.equals(stateIn(snapshot), state);
+    /** The length of {@link #stateIn}. */
+    static long stateSizeIn(HeldBytes snapshot) {
+        return snapshot.size() - HEADER_BYTES;
     }
 
     /** Writes an object as a snapshot at the current index. Whatever it throws becomes an {@link IOException}. */

@@ -102,7 +102,8 @@ final class TrialRestore {
         if (!isEmpty && empty.isWrittenBy(copy)) {
             throw new IOException("after readState, a new " + copy.getClass().getSimpleName()
                     + " still writes the empty state, although the snapshot differs from that."
-                    + " readState must keep everything that writeState writes");
+                    + " readState must keep everything that writeState writes."
+                    + " If the state is empty, let writeState write the same bytes as for a new one");
         }
         // Before the first entry, a cut only shows the kind of the state.
         if (machine.index() > 0) {

@@ -13,7 +13,14 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -24,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A store that all objects of a state share never gets wrong data unnoticed, and correct states are left alone. */
 class TrialRestoreTest {
@@ -184,6 +192,75 @@ class TrialRestoreTest {
             toggleAndSave(machine, index);
         }
         assertThat(reads).hasValue(2);
+    }
+
+    /** Saves its keys with Java's serialization. A command adds a missing key, and removes a present one. */
+    private record SerializedKeys(Set<String> keys, boolean keeps) implements ReplicatedState {
+        @Override
+        public byte[] apply(byte[] command) {
+            String key = new String(command, UTF_8);
+            if (!keys.remove(key)) {
+                keys.add(key);
+            }
+            return null;
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (ObjectOutputStream objects = new ObjectOutputStream(bytes)) {
+                objects.writeObject(keys);
+            }
+            output.writeInt(bytes.size());
+            output.write(bytes.toByteArray());
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            byte[] bytes = new byte[input.readInt()];
+            input.readFully(bytes);
+            try (ObjectInputStream objects = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
+                Set<?> read = (Set<?>) objects.readObject();
+                if (keeps) {
+                    read.forEach(key -> keys.add((String) key));
+                }
+            } catch (ClassNotFoundException e) {
+                throw new IOException(e);
+            }
+        }
+    }
+
+    static Stream<Supplier<Set<String>>> hashTables() {
+        return Stream.of(
+                HashSet::new,
+                LinkedHashSet::new,
+                () -> Collections.newSetFromMap(new HashMap<>()),
+                () -> Collections.newSetFromMap(new LinkedHashMap<>()));
+    }
+
+    /** Enough keys to grow the table come and go. */
+    private static StateMachine emptiedAgain(Supplier<SerializedKeys> newState) {
+        return after(newState, "abcdefghijklmnopqrst".repeat(2).split(""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("hashTables")
+    void aSerializedHashTableThatIsEmptyAgainGetsItsSnapshot(Supplier<Set<String>> table) throws IOException {
+        ReplicatedStateMachine<SerializedKeys> other = after(() -> new SerializedKeys(table.get(), true), "old");
+
+        other.restore(snapshotOf(emptiedAgain(() -> new SerializedKeys(table.get(), true))));
+
+        assertThat(other.state().keys()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("hashTables")
+    void aSerializedHashTableThatIsEmptyAgainLeavesTheTrialOfItsDataDue(Supplier<Set<String>> table)
+            throws IOException {
+        StateMachine lossy = emptiedAgain(() -> new SerializedKeys(table.get(), false));
+        snapshotOf(lossy);
+
+        assertThatThrownBy(() -> toggleAndSave(lossy, 41)).hasMessageContaining("still writes the empty state");
     }
 
     /** The size grows by a byte, grows beside a timestamp, or would exceed that of a small snapshot. */

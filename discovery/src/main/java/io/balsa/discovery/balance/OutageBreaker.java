@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * The default circuit breaker, which rejects calls only while all instances of a service fail.
  *
  * <p>Resilience4j's failure rate opens it. That rate may come from one instance, so an open breaker still sends calls
- * to the instances that are not {@linkplain Member#isFailing failing}. If there is none, it lets a round of trial calls
- * through every 10 s. The first success closes it.
+ * to the instances that are not {@linkplain Member#isFailing failing}. If there is none, or none responds, it lets a
+ * round of trial calls through every 10 s. The first success closes it.
  *
  * <p>Resilience4j's half-open state is never entered, since no permission is requested. That state waits for the
  * results of all its trial calls, and its only remedy for one that hangs is a timeout that ignores the results of the
@@ -81,21 +81,31 @@ final class OutageBreaker implements CallBreaker {
         }
         List<Member> working =
                 members.stream().filter(member -> !member.isFailing()).toList();
-        if (!working.isEmpty()) {
-            return nextOf(working);
+        // An instance whose calls hang never fails, and must not keep trial calls from the others.
+        boolean mayAllHang = working.stream().allMatch(member -> member.open() > 0);
+        if (mayAllHang && takeTrial(members.size())) {
+            return nextOf(members);
         }
-        long now = timer.nanoTime();
-        if (now - roundNanos >= TRIAL_INTERVAL_NANOS) {
-            roundNanos = now;
-            trialsLeft = Math.max(MIN_TRIALS, members.size());
-        }
-        if (trialsLeft == 0) {
+        if (working.isEmpty()) {
             throw new NotAppliedException("service '" + balancer.service()
                     + "' was not called, since all its instances fail: the circuit breaker '" + rate.getName()
                     + "' is OPEN. It lets trial calls through every 10 s; the earlier failures tell why they failed");
         }
+        return nextOf(working);
+    }
+
+    /** Begins a round of trial calls if one is due, and returns whether the round has a call left. */
+    private boolean takeTrial(int instances) {
+        long now = timer.nanoTime();
+        if (now - roundNanos >= TRIAL_INTERVAL_NANOS) {
+            roundNanos = now;
+            trialsLeft = Math.max(MIN_TRIALS, instances);
+        }
+        if (trialsLeft == 0) {
+            return false;
+        }
         trialsLeft--;
-        return nextOf(members);
+        return true;
     }
 
     private Member nextOf(List<Member> members) {

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +149,46 @@ class OutageBreakerTest {
         response.completeExceptionally(new IOException("connection reset"));
 
         assertThat(succeeding(1_000)).isEqualTo(1_000);
+    }
+
+    @Test
+    void anInstanceWhoseCallsHangKeepsNoTrialCallFromTheOthers() {
+        start(3);
+        Runnable call = () -> {
+            CompletableFuture<?> unused = client.callAsync(request(), instance -> {
+                called.add(instance.id());
+                if (instance.id().equals("i2")) {
+                    return new CompletableFuture<>();
+                }
+                return down.contains(instance.id())
+                        ? CompletableFuture.failedFuture(new IOException("connection reset"))
+                        : CompletableFuture.completedFuture("response");
+            });
+        };
+        down.addAll(List.of("i0", "i1"));
+        IntStream.range(0, 100).forEach(i -> call.run());
+        assertThat(called.subList(90, 100)).as("the breaker is open").containsOnly("i2");
+        down.clear();
+        called.clear();
+
+        timer.pass(TRIAL_INTERVAL);
+        IntStream.range(0, 100).forEach(i -> call.run());
+        assertThat(called.subList(90, 100)).containsAnyOf("i0", "i1");
+    }
+
+    @Test
+    void anIdleInstanceThatWorksIsPreferredToATrialCall() {
+        start(3);
+        CallRequest toFirst = request().avoiding(Service.instance("i1")).avoiding(Service.instance("i2"));
+        CompletableFuture<String> response = new CompletableFuture<>();
+        for (int i = 0; i < 64; i++) {
+            CompletableFuture<?> unused = client.callAsync(toFirst, instance -> response);
+        }
+        response.completeExceptionally(new IOException("connection reset"));
+        balancer.callable().forEach(Member::readmit);
+
+        timer.pass(TRIAL_INTERVAL);
+        assertThat(client.call(toFirst, ServiceInstance::id)).isNotEqualTo("i0");
     }
 
     @Test

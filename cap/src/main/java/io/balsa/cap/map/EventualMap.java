@@ -118,8 +118,12 @@ public final class EventualMap<V> {
      * 100 ms to 10 s. Other keys do not wait for that.
      */
     public Registration watch(MapListener<V> listener) {
-        MapWatch watch =
-                new MapWatch(map.name(), node::runAside, key -> listener.changed(key, local(key)), map::unlisten);
+        MapWatch watch = new MapWatch(
+                map.name(),
+                node::runAside,
+                key -> listener.changed(key, local(key)),
+                map::unlisten,
+                () -> node.stopped() != null);
         map.listen(watch);
         List<String> present = new ArrayList<>();
         map.forEach((key, values) -> present.add(key));

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +18,7 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
     private final Consumer<Runnable> threads;
     private final Consumer<String> listener;
     private final Consumer<MapWatch> end;
+    private final BooleanSupplier hasMapEnded;
     private final Redelivery redelivery;
     // Guarded by itself.
     private final Set<String> changed = new LinkedHashSet<>();
@@ -27,10 +29,16 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
     private volatile boolean isClosed;
 
     /** @param threads runs tasks away from the caller's thread */
-    MapWatch(String map, Consumer<Runnable> threads, Consumer<String> listener, Consumer<MapWatch> end) {
+    MapWatch(
+            String map,
+            Consumer<Runnable> threads,
+            Consumer<String> listener,
+            Consumer<MapWatch> end,
+            BooleanSupplier hasMapEnded) {
         this.threads = threads;
         this.listener = listener;
         this.end = end;
+        this.hasMapEnded = hasMapEnded;
         this.redelivery = new Redelivery("the watch of map '" + map + "'", this::redeliver);
     }
 
@@ -59,7 +67,11 @@ final class MapWatch implements Registration, Consumer<Collection<String>> {
         }
     }
 
+    /** Nothing closes a watch with its map, so a listener that keeps throwing would otherwise be called for good. */
     private void redeliver() {
+        if (hasMapEnded.getAsBoolean()) {
+            return;
+        }
         List<String> keys;
         synchronized (changed) {
             keys = List.copyOf(failed);

@@ -82,9 +82,7 @@ final class LeaderListeners implements RoleListener {
      */
     void add(Consumer<? super Optional<NodeId>> listener) {
         hasListeners = true;
-        register(() -> {
-            follow(listeners, "leader", listener, leader);
-        });
+        register(() -> follow(listeners, "leader", listener, leader));
     }
 
     /** Like {@link #add}. It is called at once if this member leads. */

@@ -286,7 +286,8 @@ public final class RaftGroup<M> implements AutoCloseable {
     /**
      * Adds a listener for changes of the leader. It is called with the present leader first, then after each change,
      * and with an empty value while there is no leader, and when this member halts or is closed.
-     * The calls do not overlap, so the latest one counts.
+     * The calls do not overlap, so the latest one counts. If it throws, it gets the current leader again
+     * after a backoff.
      *
      * <p>A leader that has lost its connections may believe for a moment that it still leads after another one has been
      * elected.
@@ -308,6 +309,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     /**
      * Adds a listener for committed changes of the members. It is called with the members as of the last applied command first, and then after
      * each change, also while a restarted member replays its log. The calls do not overlap, and changes in quick succession may come as one.
+     * If it throws, it gets the current members again after a backoff.
      */
     public void onMembersChange(Consumer<? super Configuration> listener) {
         leaders.addForMembers(Objects.requireNonNull(listener, "listener"));

@@ -448,6 +448,23 @@ class SessionRecoveryTest {
     }
 
     @Test
+    void aListenerThatThrewACheckedExceptionGetsTheStateAgain() {
+        session.addListener(state -> {
+            states.add(state);
+            if (states.size() == 1) {
+                throwUndeclared(new Exception("a listener in Kotlin"));
+            }
+        });
+        time.advance(OUTAGE_MILLIS);
+        assertThat(states).containsExactly(SessionState.CONNECTED, SessionState.CONNECTED);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void throwUndeclared(Throwable failure) throws T {
+        throw (T) failure;
+    }
+
+    @Test
     void aRemovedListenerOrAPastStateIsNotRepeated() {
         List<SessionState> ofRemoved = new ArrayList<>();
         Registration removed = session.addListener(state -> {

@@ -16,7 +16,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Owned by the loop. */
+/**
+ * Calls the listeners of a session for each change of state, in order. One that throws gets the current state again
+ * after a backoff, and one that blocks does not delay others. Owned by the loop.
+ */
 public final class StateListeners {
     private static final Log LOG = Log.of(StateListeners.class);
     private static final FullHeap.Message LISTENER_FAILED =
@@ -70,7 +73,8 @@ public final class StateListeners {
             Runnable task = Urgent.like(listener, () -> {
                 try {
                     call.accept(listener);
-                } catch (RuntimeException | Error e) {
+                } catch (Throwable e) {
+                    // Kotlin throws checked exceptions undeclared.
                     onFailure.accept(e);
                 } finally {
                     called.complete(null);

@@ -205,12 +205,15 @@ class RequireLeaderIT {
 
     private static Map<String, String> next(RawConnection stream) {
         Map<String, String> fields = new LinkedHashMap<>();
-        while (!fields.containsKey("data")) {
-            String[] field = stream.line().split(": ", 2);
+        while (true) {
+            String line = stream.line();
+            if (line.isEmpty() && fields.containsKey("data")) {
+                return fields;
+            }
+            String[] field = line.split(": ", 2);
             fields.put(field[0], field[field.length - 1]);
             assertThat(fields).doesNotContainKey("retry");
         }
-        return fields;
     }
 
     private static void assertNextIsTheChange(RawConnection stream) {

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Changes are written at most once a second, even if the health changes more often. Only the latest state counts.
  * They are {@linkplain ServiceDiscovery#updateAsync updates}, so in Balsa's registry they neither displace a twin nor
- * undo an operator's removal.
+ * undo an operator's removal that the session has learned of.
  *
  * <p>Thread-safe. No method but {@link #close} waits for the registry.
  */

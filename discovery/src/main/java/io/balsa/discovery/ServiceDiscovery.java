@@ -37,8 +37,9 @@ public interface ServiceDiscovery extends AutoCloseable {
 
     /**
      * Changes an instance that this process has registered, or else registers it. In Balsa's own registry, a change
-     * takes nothing from another process that has registered the same id since, and does not bring back an instance
-     * that an operator has removed. In other registries it is the same as {@link #register}.
+     * takes nothing from another process that has registered the same id since. It does not bring back an instance
+     * that an operator has removed either, once the session has learned of that, which takes about 6 s at most. In
+     * other registries it is the same as {@link #register}.
      */
     default CompletableFuture<Void> updateAsync(ServiceInstance instance) {
         return registerAsync(instance);

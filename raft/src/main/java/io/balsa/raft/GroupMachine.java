@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.group.verify.LocalReplica;
 import io.balsa.raft.internal.health.Activities;
@@ -238,6 +239,17 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public void restore(InputStream input) throws IOException {
+        // A running node restores only its latest snapshot, and neither writes nor receives another meanwhile.
+        restore(input, () -> storage.latest().orElseThrow());
+    }
+
+    @Override
+    public void restoreAtStart(SnapshotDescription snapshot, InputStream input) throws IOException {
+        restore(input, () -> snapshot);
+    }
+
+    /** @param source the snapshot of the input, in case it must be read again */
+    private void restore(InputStream input, Supplier<SnapshotDescription> source) throws IOException {
         verified.restoring();
         if (isLoaded) {
             isLoaded = false;
@@ -248,8 +260,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             try {
                 restoreInMemory(input, true);
             } catch (ReplicatedStateMachine.ChangedByAdvance e) {
-                // A node restores only its latest snapshot, and neither writes nor receives another meanwhile.
-                try (InputStream again = storage.read(storage.latest().orElseThrow())) {
+                try (InputStream again = storage.read(source.get())) {
                     restoreInMemory(again, false);
                 }
             }

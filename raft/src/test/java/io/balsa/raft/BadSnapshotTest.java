@@ -106,6 +106,32 @@ class BadSnapshotTest extends GroupFixture {
         }
     }
 
+    /** The call of {@code advance} after a restore changes it, so its snapshot is read twice. */
+    private final class TickingSum extends Sum {
+        private long ticks;
+
+        TickingSum(Build build) {
+            super(build);
+        }
+
+        @Override
+        public void advance(long index, long timeMillis) {
+            ticks++;
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeLong(ticks);
+            super.writeState(output);
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            ticks = input.readLong();
+            super.readState(input);
+        }
+    }
+
     /** Closes the member that runs, and starts the next build. Only {@code snapshotNow()} compacts its log. */
     private RaftGroup<Sum> restart(Setup setup, Build build) throws Exception {
         closeAll();
@@ -265,6 +291,24 @@ class BadSnapshotTest extends GroupFixture {
         RaftGroup<Sum> group = assertReplaysOnlyIfAsked(setup, Build.CORRECT, base);
         get(group.snapshotNow());
         assertThat(filesEndingIn(".snapshot")).hasSize(1);
+    }
+
+    @Test
+    void aRollbackReadsTheOlderSnapshotAgainIfAdvanceChangesTheState() throws Exception {
+        RaftGroup<Sum> first = restartTicking(Build.CORRECT);
+        add(first, 20);
+        long base = compact(first);
+        add(restartTicking(Build.READS_BOTH), 40);
+        optsOut = true;
+        RaftGroup<Sum> group = restartTicking(Build.CORRECT);
+
+        assertThat(sumOf(group)).isEqualTo(60);
+        assertThat(group.status().snapshotIndex()).isEqualTo(base);
+    }
+
+    private RaftGroup<Sum> restartTicking(Build build) throws Exception {
+        closeAll();
+        return start(describe(RaftGroup.builder("n1"), Setup.GROUP).<Sum>state(() -> new TickingSum(build)));
     }
 
     /** Returns a member that has started without the option afterwards. */

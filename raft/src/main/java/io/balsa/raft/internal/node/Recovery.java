@@ -153,7 +153,11 @@ public final class Recovery {
     /** Returns false if the state is empty again, and what precedes this snapshot must take its place. */
     private boolean tryRestore(SnapshotDescription description) {
         try (InputStream input = snapshots.read(description)) {
-            stateMachine.restore(input);
+            if (stateMachine instanceof HostedMachine hosted) {
+                hosted.restoreAtStart(description, input);
+            } else {
+                stateMachine.restore(input);
+            }
             return true;
         } catch (IOException damage) {
             throw new StorageException(

@@ -2,11 +2,14 @@ package io.balsa.raft.internal.state.hosted;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.health.Activities;
 import io.balsa.raft.internal.port.LogStorage;
 import io.balsa.raft.internal.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,6 +75,11 @@ public interface HostedMachine extends StateMachine {
      */
     default Optional<CloseBudget> beginLastSnapshot(long snapshotIndex) {
         return Optional.empty();
+    }
+
+    /** Restores a snapshot at the start. It is not the latest if the application has failed to read that one. */
+    default void restoreAtStart(SnapshotDescription snapshot, InputStream input) throws IOException {
+        restore(input);
     }
 
     /** Whether a failure of {@link #restore} is that of the application's code for a state in memory. */

@@ -55,12 +55,16 @@ public final class ClusterNodesText extends AbstractBindHandler {
      */
     private record Layer(Map<String, String> nodes, Form form, boolean hasNames) {
         boolean replaces(Layer lower) {
+            if (form == Form.VARIABLES && nodes.size() == 1) {
+                return false;
+            }
             if (!areNumbers(nodes.keySet())) {
                 return !lower.hasNames;
             }
             // A list begins with 0, but so may the names of nodes.
-            return nodes.containsKey(FIRST)
-                    && (!lower.nodes.containsKey(FIRST) || (form == Form.INDEXED && nodes.size() > 1));
+            boolean mayBeList = form != Form.NAMED && nodes.containsKey(FIRST);
+            boolean mayBeNames = lower.nodes.keySet().stream().anyMatch(ClusterNodesText::isNumber);
+            return mayBeList && (!mayBeNames || (form == Form.INDEXED && nodes.size() > 1));
         }
 
         Layer over(Layer lower) {
@@ -175,6 +179,10 @@ public final class ClusterNodesText extends AbstractBindHandler {
     }
 
     private static boolean areNumbers(Set<String> names) {
-        return names.stream().allMatch(name -> name.matches("\\d+"));
+        return names.stream().allMatch(ClusterNodesText::isNumber);
+    }
+
+    private static boolean isNumber(String name) {
+        return name.matches("\\d+");
     }
 }

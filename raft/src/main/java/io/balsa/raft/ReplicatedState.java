@@ -59,8 +59,7 @@ public interface ReplicatedState {
      * in an earlier version of the application.
      *
      * <p>Bytes that are left unread count as a failure. An exception halts the node, or makes its start fail. The data
-     * on disk stays unchanged. The builder's {@code withoutSnapshotOnClose()} lets
-     * the start replay the log instead.
+     * on disk stays unchanged. The builder's {@code withoutSnapshotOnClose()} lets the start replay the log instead.
      *
      * <p>After a start, a member restores its first snapshot of up to 4 MiB as a trial, before it deletes old
      * commands from the log. Commands wait meanwhile. The trial fails if this method throws, or if the object then

@@ -11,7 +11,7 @@ public sealed interface MembershipChange {
      * Adds a learner: a server that receives the log and does not vote yet.
      *
      * @param address where the other members reach it, as printable ASCII without spaces, at most 255 characters; empty if
-     * its address is configured elsewhere. Over the network, a change fails unless it has the form {@code host:port}
+     *     its address is configured elsewhere. The network transport takes only the form {@code host:port}
      */
     record AddLearner(NodeId id, String address) implements MembershipChange {
         public AddLearner {

@@ -150,7 +150,9 @@ public final class ClusterNodesText extends AbstractBindHandler {
                 .orElse(Map.of()));
         entries.replaceAll((key, written) -> Objects.toString(unclaimed.remove(key), written));
         if (areNumbers(entries.keySet()) && entries.values().stream().anyMatch(value -> value.contains("="))) {
-            return whole(entries.values());
+            Layer items = whole(entries.values());
+            // Without its first item, it is no list, and only changes the nodes that it names.
+            return entries.containsKey(FIRST) ? items : new Layer(items.nodes(), Form.NAMED, true);
         }
         boolean isIndexed = source instanceof IterableConfigurationPropertySource names
                 && names.stream().filter(NODES::isParentOf).anyMatch(name -> name.isNumericIndex(2));

@@ -118,6 +118,9 @@ class BalsaPropertiesTest {
             embedded | .0=s:1           | =n1=p:1,n2=p:2        | {n1=p:1, n2=p:2, 0=s:1}
             embedded | [0]=s:1          | =n1=p:1,n2=p:2        | {0=s:1}
             embedded | _N3=s:1          | [0]=p:1 [1]=p:2       | {0=p:1, 1=p:2, n3=s:1}
+            embedded | _1=n2=s:1        | [0]=n1=p:1 [1]=n2=p:2 | {n1=p:1, n2=s:1}
+            embedded | [1]=n2=s:1       | .n1=p:1 .n2=p:2       | {n1=p:1, n2=s:1}
+            client   | _1=n2=s:1        | [0]=n1=p:1 [1]=n2=p:2 | {n2=s:1}
             embedded | _2=s:1           | [1]=p:1 [2]=p:2       | {1=p:1, 2=s:1}
             embedded | _SHOP0=s:1       | .shop-0=p:1 .shop-1=p:2 | {shop-0=s:1, shop-1=p:2}
             embedded | _SHOP_0=s:1      | =shop-0=p:1,shop-1=p:2 | {shop-0=s:1, shop-1=p:2}

@@ -82,6 +82,9 @@ final class BackendLease implements LockLease {
     /** Whether a full heap has interrupted a release. The lock then expires, unless the application retries. */
     private volatile boolean isAbandoned;
 
+    /** Whether this process has taken the lock from its work. The release that follows counts as a loss. */
+    private volatile boolean isRevoked;
+
     /** Compared by identity, because an application may add the same action twice and remove it once. */
     private static final class Listener {
         private final Runnable action;
@@ -161,6 +164,15 @@ final class BackendLease implements LockLease {
         }
     }
 
+    /** Notes that the work under a lease was told of its loss, however many scopes share that lease. */
+    static void markRevoked(LockLease lease) {
+        if (lease instanceof ForwardingLease forwarding) {
+            markRevoked(forwarding.lease);
+        } else if (lease instanceof BackendLease own) {
+            own.isRevoked = true;
+        }
+    }
+
     /** The lease renews itself from now on, whatever the options say. */
     synchronized void startRenewing() {
         if (state == State.HELD && !autoRenew) {
@@ -193,9 +205,9 @@ final class BackendLease implements LockLease {
     }
 
     /** Removes this lease's listener from the backend, so that the backend's list does not grow with ended leases. */
-    private void ended() {
+    private void ended(boolean isLost) {
         followed.close();
-        meter.ended(timer.nanoTime() - beganNanos);
+        meter.ended(timer.nanoTime() - beganNanos, isLost);
     }
 
     @Override
@@ -354,6 +366,8 @@ final class BackendLease implements LockLease {
     private void sendRelease(CompletableFuture<Boolean> result) {
         boolean again;
         boolean isOver;
+        // The holder may see the expiry, or the end of the session, before the timer or the listener does.
+        boolean isLost = isRevoked || !isValid();
         leases.releasing(this, result);
         synchronized (this) {
             again = state == State.RELEASED;
@@ -391,7 +405,7 @@ final class BackendLease implements LockLease {
             });
         } finally {
             if (!again) {
-                ended();
+                ended(isLost);
             }
         }
     }
@@ -532,9 +546,8 @@ final class BackendLease implements LockLease {
         }
         try {
             stopTimer();
-            meter.lost();
             leases.remove(this);
-            ended();
+            ended(true);
             boolean hasExpired = reason.equals(LAPSED) || reason.equals(BOND_ENDED);
             String cause = hasExpired ? denial.cause().orElse(reason) : reason;
             LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), cause);

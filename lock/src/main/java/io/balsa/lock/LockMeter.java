@@ -10,7 +10,7 @@ final class LockMeter {
     private final LongAdder acquired = new LongAdder();
     private final LongAdder notAcquired = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final LongAdder ended = new LongAdder();
+    private final LongAdder released = new LongAdder();
     private final LongAdder lost = new LongAdder();
     private final LongAdder renewals = new LongAdder();
     private final LongAdder failedRenewals = new LongAdder();
@@ -41,14 +41,10 @@ final class LockMeter {
      * Counts a lease that was released or lost.
      * @param nanos how long it was held
      */
-    void ended(long nanos) {
-        ended.increment();
+    void ended(long nanos, boolean isLost) {
+        (isLost ? lost : released).increment();
         heldNanos.add(nanos);
         longestHeldNanos.accumulate(nanos);
-    }
-
-    void lost() {
-        lost.increment();
     }
 
     void renewed(boolean success) {
@@ -58,17 +54,17 @@ final class LockMeter {
     LockMetrics read() {
         // Read the ends before the beginnings, so that no difference is negative while other threads count.
         long allLost = lost.sum();
-        long allEnded = ended.sum();
+        long allReleased = released.sum();
         long done = notAcquired.sum();
         long broken = failed.sum();
         long granted = acquired.sum();
         return new LockMetrics(
                 Math.max(0, begun.sum() - granted - done - broken),
-                Math.max(0, granted - allEnded),
+                Math.max(0, granted - allReleased - allLost),
                 granted,
                 done,
                 broken,
-                Math.max(0, allEnded - allLost),
+                allReleased,
                 allLost,
                 renewals.sum(),
                 failedRenewals.sum(),

@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param acquired how many leases were granted
  * @param notAcquired how many acquisitions ended without the lock because it was not free in time, or were cancelled
  * @param failed how many acquisitions failed for another reason
- * @param released how many leases were released by their holder
- * @param lost how many leases were lost
+ * @param released how many leases were released by their holder while they were valid
+ * @param lost how many leases were lost, or taken from their work by {@link LockTimes#holdAtMost} or a close
  * @param renewals how many renewals succeeded
  * @param failedRenewals how many renewals failed, including those that were repeated
  * @param waited the total time of all granted acquisitions

@@ -338,6 +338,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     private synchronized void revoke(String reason) {
         if (revocation == null && !closed.isDone()) {
+            leases.forEach(BackendLease::markRevoked);
             revocation = reason;
             LOG.warn("the work under lock '{}' must stop: {}", keys.get(0), reason);
             listeners.forEach(LockScope::notifyOnOwnThread);

@@ -319,6 +319,43 @@ class WithLockTest {
                 locks.withLockAsync(List.of("a"), TIMES.holdAtMost(Duration.ofMillis(100)), this::start);
         assertThatThrownBy(call::join).hasMessageContaining("maximum hold time");
         await().until(() -> locks.metrics().held() == 0);
+        assertEnds(0, 1);
+    }
+
+    @Test
+    void eachKeyOfWorkThatOutlastsTheMaximumHoldTimeCountsAsLost() {
+        locks.withLock("a", WAIT, held -> "in time");
+        assertThatThrownBy(() ->
+                        locks.withLock(List.of("a", "b"), TIMES.holdAtMost(Duration.ofMillis(10)), held -> work.get()))
+                .isInstanceOf(LockLostException.class);
+        await().until(() -> locks.metrics().held() == 0);
+        assertEnds(1, 2);
+    }
+
+    @Test
+    void aCloseCountsTheLockOfRunningWorkAsLostAndAPlainLeaseAsReleased() {
+        locks.acquire("plain", WAIT);
+        assertThatThrownBy(() -> locks.withLock("a", WAIT, held -> {
+                    locks.close();
+                    return "late";
+                }))
+                .isInstanceOf(LockLostException.class);
+        assertEnds(1, 1);
+    }
+
+    @Test
+    void aLossThatOnlyTheWorkHasNoticedCounts() {
+        assertThatThrownBy(() -> locks.withLock("a", WAIT, held -> {
+                    session.remaining(Duration.ZERO);
+                    return "late";
+                }))
+                .isInstanceOf(LockLostException.class);
+        assertEnds(0, 1);
+    }
+
+    private void assertEnds(long released, long lost) {
+        assertThat(locks.metrics().released()).as("released").isEqualTo(released);
+        assertThat(locks.metrics().lost()).as("lost").isEqualTo(lost);
     }
 
     @Test

@@ -68,7 +68,9 @@ module io.balsa.raft {
             io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.internal.group.metrics to
-            io.balsa.statemachine;
+            io.balsa.spring,
+            io.balsa.statemachine,
+            io.balsa.transaction;
     exports io.balsa.raft.internal.group.verify to
             io.balsa.statemachine;
     exports io.balsa.raft.internal.health to

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -56,6 +57,7 @@ public final class LeasingLock implements DistributedLock {
     private final LeasesByKey leases = new LeasesByKey();
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
     private final Map<String, Runnable> requestHooks = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> fullyClosed = new CompletableFuture<>();
     private volatile boolean closed;
     private volatile boolean isSessionClosing;
     private volatile boolean hasWarnedOfSelfWait;
@@ -329,6 +331,14 @@ public final class LeasingLock implements DistributedLock {
         return meter.read();
     }
 
+    /**
+     * Completes when {@link #close} has released the last lease, for those who export {@link #metrics}. Actions run on
+     * the closing thread.
+     */
+    public CompletionStage<Void> whenClosed() {
+        return fullyClosed.minimalCompletionStage();
+    }
+
     private void check(String key, Duration ttl) {
         check(key);
         if (isSessionClosing) {
@@ -386,6 +396,7 @@ public final class LeasingLock implements DistributedLock {
         } finally {
             if (kept.isEmpty()) {
                 SelfWaits.remove(this);
+                fullyClosed.complete(null);
                 backend.close();
                 timer.close();
             } else {

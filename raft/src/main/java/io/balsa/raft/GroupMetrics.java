@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.group.metrics.RaftMeters;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.RaftNode;
@@ -30,14 +31,9 @@ public final class GroupMetrics implements MeterBinder {
     /** @throws IllegalStateException if the group is closed */
     @Override
     public void bindTo(MeterRegistry registry) {
-        // Before anything is registered: a later start of the group has meters of the same names.
-        facts.parts().keep("metrics", () -> {});
+        BoundMeters meters = facts.parts().keep("metrics", new BoundMeters(registry));
         Tags tags =
                 Tags.of("cluster", node.status().clusterId(), "node", node.id().toString(), "group", facts.group());
-        facts.parts()
-                .keep(
-                        "metrics",
-                        new RaftMeters(
-                                node, facts.tls(), facts.monitor(), new FailureCounts(), registry, tags, () -> {}));
+        new RaftMeters(node, facts.tls(), facts.monitor(), new FailureCounts(), meters, tags, () -> {});
     }
 }

@@ -51,6 +51,13 @@ class GroupMetricsTest {
             start(host, "coffees");
             teas.changeMembers(new MembershipChange.AddLearner(NodeId.of("n2"), "127.0.0.1:" + LocalPorts.free()))
                     .join();
+            // Actuator and JMX read one meter, and no other.
+            Awaitility.await()
+                    .atMost(WAIT)
+                    .ignoreExceptions()
+                    .until(() -> gauge("balsa.raft.follower.silence", "teas") > 0);
+            double silence = gauge("balsa.raft.follower.silence", "teas");
+            Awaitility.await().atMost(WAIT).until(() -> gauge("balsa.raft.follower.silence", "teas") > silence);
             Awaitility.await().atMost(WAIT).untilAsserted(() -> {
                 assertThat(gauge("balsa.raft.members", "teas")).isEqualTo(2);
                 assertThat(registry.find("balsa.raft.follower.lag")

@@ -63,6 +63,7 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
     private volatile long appliedTerm;
     private volatile int usedFormat;
     private volatile long generation;
+    private volatile boolean hasLockWaiters;
     private volatile AccessRules accessRules = AccessRules.OPEN;
     private volatile Consumer<AccessRules> accessListener = rules -> {};
     private volatile LongSupplier idleMillis = () -> 0;
@@ -120,6 +121,7 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
         commands = new CommandExecutor(limits, newState);
         queries = new QueryExecutor(limits, newState);
         heapUse = newState.heapUse();
+        hasLockWaiters = newState.locks().hasWaiters();
         largeValues = newState.keyValues().table().largeValues();
         partitionBytes = newState.keyValues().table().partitionBytes();
         usedFormat = newState.usedFormat();
@@ -144,6 +146,9 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
             parkedReads.answerWoken(query -> queries.answer(queries.whenWoken(query)), queries::further);
         }
         heapUse = state.heapUse();
+        if (hasLockWaiters != state.locks().hasWaiters()) {
+            hasLockWaiters = state.locks().hasWaiters();
+        }
         if (appliedTerm != entry.term()) {
             appliedTerm = entry.term();
         }
@@ -268,6 +273,11 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
     /** The same, and what some of its parts take. Callable from any thread. */
     public HeapUse heapUse() {
         return heapUse;
+    }
+
+    /** Whether any request waits for a lock. Callable from any thread. */
+    public boolean hasLockWaiters() {
+        return hasLockWaiters;
     }
 
     /** The part of {@link HeapUse#keys} that partition groups take, in bytes. Callable from any thread. */

@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.lock.Partition;
+import io.balsa.lock.PartitionMetrics;
 import io.balsa.lock.PartitionWorker;
 import io.balsa.lock.Partitions;
 import io.balsa.raft.internal.base.logging.Log;
@@ -25,7 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -41,6 +44,33 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     /** With an election, only its leader joins: the others would own partitions and skip their work. */
     private record Group(Partitions.Builder builder, PartitionWorker worker, Optional<Election> election) {}
 
+    /** The latest membership in a group, which may be over, and the summed counts of all before it. */
+    private record Memberships(Partitions latest, PartitionMetrics earlier) {
+        static Memberships first(Partitions joined) {
+            return new Memberships(joined, new PartitionMetrics(0, 0, 0, 0, 0, 0, 0, 0, 0));
+        }
+
+        long total(ToLongFunction<PartitionMetrics> count) {
+            return count.applyAsLong(earlier) + count.applyAsLong(latest.metrics());
+        }
+
+        /** The moves are not summed, since each membership reads those of the whole group. */
+        Memberships followedBy(Memberships next) {
+            return new Memberships(
+                    next.latest,
+                    new PartitionMetrics(
+                            0,
+                            0,
+                            0,
+                            0,
+                            0,
+                            total(PartitionMetrics::assigned),
+                            total(PartitionMetrics::lost),
+                            total(PartitionMetrics::failures),
+                            total(PartitionMetrics::timeouts)));
+        }
+    }
+
     private static final Log LOG = Log.of(PartitionedMethods.class);
     private static final Set<String> WEB_SCOPES = Set.of("request", "session", "websocket");
 
@@ -48,6 +78,8 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     private final ConfigurableListableBeanFactory beans;
     private final Elections elections;
     private final Map<String, Partitions> joined = new ConcurrentHashMap<>();
+    private final Map<String, Memberships> memberships = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
 
     // Guarded by this.
     private Map<String, Group> groups;
@@ -68,6 +100,17 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     /** Empty while the application is stopped, or does not lead the election of the method. */
     public Optional<Partitions> find(String name) {
         return Optional.ofNullable(joined.get(name));
+    }
+
+    /** A count of this instance, over all the times that it has joined a group. */
+    public long total(String name, ToLongFunction<PartitionMetrics> count) {
+        Memberships all = memberships.get(name);
+        return all == null ? 0 : all.total(count);
+    }
+
+    /** Completes when the application context has destroyed this bean. */
+    public CompletionStage<Void> whenDestroyed() {
+        return destroyed.minimalCompletionStage();
     }
 
     @Override
@@ -166,7 +209,11 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     private synchronized void joinOrLeave(String name) {
         Group group = groups.get(name);
         if (isRunning && group.election.map(election -> election.term() != null).orElse(true)) {
-            joined.computeIfAbsent(name, same -> group.builder.join(group.worker));
+            joined.computeIfAbsent(name, same -> {
+                Partitions partitions = group.builder.join(group.worker);
+                memberships.merge(name, Memberships.first(partitions), Memberships::followedBy);
+                return partitions;
+            });
         } else if (joined.containsKey(name)) {
             joined.remove(name).close();
         }
@@ -202,5 +249,6 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     @Override
     public void destroy() {
         stop();
+        destroyed.complete(null);
     }
 }

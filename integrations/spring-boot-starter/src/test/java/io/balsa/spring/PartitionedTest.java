@@ -7,6 +7,7 @@ import io.balsa.lock.Partition;
 import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.metrics.BalsaMetricsAutoConfiguration;
 import io.balsa.statemachine.session.KeyValue;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -61,6 +62,23 @@ class PartitionedTest extends OneNodeTest {
 
         assertThat(observer.keyValues().get("partition/outbox/checkpoint/2").map(KeyValue::text))
                 .contains("7");
+    }
+
+    @Test
+    void theCountersOutlastAStopAndEndWithTheContext() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        application("3").run(context -> {
+            context.getBean("balsaPartitionMeters", MeterBinder.class).bindTo(meters);
+            FunctionCounter assigned = meters.get("balsa.partitions.assigned").functionCounter();
+            await().until(() -> assigned.count() == 3);
+            PartitionedMethods methods = context.getBean(PartitionedMethods.class);
+            methods.stop();
+            assertThat(assigned.count()).isEqualTo(3);
+            assertThat(meters.get("balsa.partitions.owned").gauge().value()).isZero();
+            methods.start();
+            await().until(() -> assigned.count() == 6);
+        });
+        assertThat(meters.getMeters()).isEmpty();
     }
 
     @Test

@@ -244,8 +244,6 @@ class SecurityChecksTest {
                         + "\"],\"signingKey\":\"" + newId + "\",\"plaintextClients\":0,\"clientsByKey\":{" + byKey
                         + "},\"clientsWithoutCertificate\":0}"));
         await().ignoreExceptions().untilAsserted(() -> {
-            // Any registry reads this gauge, which updates the labels.
-            assertThat(meters.get("balsa.raft.members").gauge().value()).isOne();
             assertThat(value(meters, "key.signing", "key", newId)).isOne();
             assertThat(meters.find("balsa.security.key.trusted").gauges()).hasSize(1);
             assertThat(value(meters, "clients", "key", oldId)).isOne();

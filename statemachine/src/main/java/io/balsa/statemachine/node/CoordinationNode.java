@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -56,6 +57,7 @@ public final class CoordinationNode implements AutoCloseable {
     private final NodeAssembly.Running parts;
     private final RaftNode node;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CompletableFuture<Void> fullyClosed = new CompletableFuture<>();
 
     CoordinationNode(NodeAssembly.Running parts) {
         this.parts = parts;
@@ -143,6 +145,11 @@ public final class CoordinationNode implements AutoCloseable {
     /** For {@link NodeMetrics}. */
     NodeAssembly.Running parts() {
         return parts;
+    }
+
+    /** Unlike {@link #halted}, this completes only in {@link #close}, so the meters of a halted node still show it. */
+    CompletionStage<Void> whenClosed() {
+        return fullyClosed;
     }
 
     /** The members of the cluster by the log of this node. The latest change may not be committed yet. */
@@ -299,6 +306,7 @@ public final class CoordinationNode implements AutoCloseable {
             parts.closeAll().run();
             parts.sessions().close();
         } finally {
+            fullyClosed.complete(null);
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
@@ -9,14 +10,14 @@ import io.balsa.statemachine.internal.proto.ListLocks;
 import io.balsa.statemachine.internal.proto.LockState;
 import io.balsa.statemachine.internal.proto.Query;
 import io.balsa.statemachine.internal.state.FormatVersions;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,25 +47,36 @@ final class LockWaitMeters {
             .toByteArray();
 
     private final CoordinationNode node;
-    private final MultiGauge waits;
+    private final BoundMeters.Family waits;
 
-    LockWaitMeters(CoordinationNode node, MeterRegistry registry, Tags tags) {
+    /** When the first waiter of each shown lock began to wait, by {@link System#nanoTime}. The map is never changed. */
+    private volatile Map<String, Long> sinceNanos = Map.of();
+
+    LockWaitMeters(CoordinationNode node, BoundMeters meters, Tags tags) {
         this.node = node;
-        waits = MultiGauge.builder("balsa.state.lock.wait")
-                .description("For how long the first waiter of a lock has waited; only the longest waits")
-                .baseUnit("seconds")
-                .tags(tags)
-                .register(registry);
+        waits = meters.family(
+                "balsa.state.lock.wait",
+                "For how long the first waiter of a lock has waited; only the longest waits",
+                "seconds",
+                tags,
+                "lock",
+                this::waitedSeconds);
+    }
+
+    private double waitedSeconds(String lock) {
+        Long since = sinceNanos.get(lock);
+        return since == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) / MILLIS_PER_SECOND;
     }
 
     void measure() {
-        longestWaits()
-                .ifPresent(locks -> waits.register(
-                        shown(locks)
-                                .map(lock -> MultiGauge.Row.of(
-                                        Tags.of("lock", lock.getName()), waitedMillis(lock) / MILLIS_PER_SECOND))
-                                .toList(),
-                        true));
+        longestWaits().ifPresent(locks -> {
+            long nowNanos = System.nanoTime();
+            Map<String, Long> current = shown(locks)
+                    .collect(Collectors.toMap(
+                            LockState::getName, lock -> nowNanos - TimeUnit.MILLISECONDS.toNanos(waitedMillis(lock))));
+            sinceNanos = current;
+            waits.show(current.keySet());
+        });
     }
 
     /** @param locks the longest wait first */
@@ -85,6 +97,9 @@ final class LockWaitMeters {
 
     /** From the state of this node. Empty if the state machine is busy for longer than a registry should wait. */
     private Optional<List<LockState>> longestWaits() {
+        if (!node.parts().stateMachine().hasLockWaiters()) {
+            return Optional.of(List.of());
+        }
         try {
             ClientResponse response = node.raft()
                     .submit(new ClientRequest.Read(ReadConsistency.LOCAL, 0, LONGEST_WAITS, READ_TIMEOUT_MILLIS))

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.group.metrics.RaftMeters;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.port.ConnectionCounts;
@@ -24,7 +25,8 @@ import java.util.function.ToDoubleFunction;
  * new NodeMetrics(node).bindTo(registry);
  * }</pre>
  *
- * <p>They read what the node counts anyway, when the registry asks. Only the application that uses this class needs Micrometer.
+ * <p>They read what the node counts anyway, when the registry asks. Closing the node removes them from the registry, so
+ * bind the next node when you restart it. Only the application that uses this class needs Micrometer.
  */
 public final class NodeMetrics implements MeterBinder {
     private final CoordinationNode node;
@@ -37,68 +39,65 @@ public final class NodeMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        BoundMeters meters = BoundMeters.until(node.whenClosed(), registry);
         Tags tags =
                 Tags.of("cluster", node.status().clusterId(), "node", node.id().toString());
-        LockWaitMeters waits = new LockWaitMeters(node, registry, tags);
+        LockWaitMeters waits = new LockWaitMeters(node, meters, tags);
         bound.add(new RaftMeters(
                 node.raft(),
                 node.parts().tls(),
                 node.parts().monitor(),
                 node.parts().refusals(),
-                registry,
+                meters,
                 tags,
                 waits::measure));
-        bindState(registry, tags);
-        bindMemory(registry, tags);
-        bindConnections(registry, tags);
+        bindState(meters, tags);
+        bindMemory(meters, tags);
+        bindConnections(meters, tags);
     }
 
     /**
-     * Measures the followers and the longest waits for locks now. Without this call they are measured each time that a registry reads the
-     * metrics, and it gets the results at the next time.
+     * Adds and removes the gauges of followers, keys and lock waits now, as otherwise happens once per second. Reading
+     * a meter needs no such call.
      */
     public void refresh() {
         bound.forEach(RaftMeters::measure);
     }
 
-    private void bindState(MeterRegistry registry, Tags tags) {
-        gauge(
+    private void bindState(BoundMeters meters, Tags tags) {
+        meters.add(gauge(
                         "balsa.state.size",
                         "Heap that the replicated state takes on the node",
                         BaseUnits.BYTES,
                         status -> status.stateSize().map(StateSize::bytes).orElse(0L))
-                .tags(tags)
-                .register(registry);
-        gauge(
+                .tags(tags)::register);
+        meters.add(gauge(
                         "balsa.state.limit",
                         "Heap that the replicated state may take on the node",
                         BaseUnits.BYTES,
                         status -> status.stateSize().map(StateSize::maxBytes).orElse(0L))
-                .tags(tags)
-                .register(registry);
+                .tags(tags)::register);
     }
 
-    private void bindMemory(MeterRegistry registry, Tags tags) {
+    private void bindMemory(BoundMeters meters, Tags tags) {
         for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
-            Gauge.builder("balsa.memory.used", node, own -> own.memory()
+            meters.add(Gauge.builder("balsa.memory.used", node, own -> own.memory()
                             .share(use)
                             .usedBytes())
                     .description("Memory that is in use, per share of the node's budget")
                     .baseUnit(BaseUnits.BYTES)
-                    .tags(tags.and("share", use.label()))
-                    .register(registry);
-            Gauge.builder("balsa.memory.limit", node, own -> own.memory()
+                    .tags(tags.and("share", use.label()))::register);
+            meters.add(Gauge.builder("balsa.memory.limit", node, own -> own.memory()
                             .share(use)
                             .limitBytes())
                     .description("The size of each share of the node's memory budget")
                     .baseUnit(BaseUnits.BYTES)
-                    .tags(tags.and("share", use.label()))
-                    .register(registry);
+                    .tags(tags.and("share", use.label()))::register);
         }
         List<MemoryUse.Part> parts = node.status().memory().orElseThrow().state();
         for (int i = 0; i < parts.size(); i++) {
             int place = i;
-            gauge(
+            meters.add(gauge(
                             "balsa.state.part.size",
                             "Heap that one kind of data takes in the replicated state",
                             BaseUnits.BYTES,
@@ -107,32 +106,31 @@ public final class NodeMetrics implements MeterBinder {
                                     .state()
                                     .get(place)
                                     .bytes())
-                    .tags(tags.and("part", parts.get(place).name()))
-                    .register(registry);
+                    .tags(tags.and("part", parts.get(place).name()))::register);
         }
     }
 
-    private void bindConnections(MeterRegistry registry, Tags tags) {
-        gauge("balsa.connections.open", "Open connections on the client port", null, status -> status.connections()
-                        .map(ConnectionCounts::open)
-                        .orElse(0))
-                .tags(tags)
-                .register(registry);
-        gauge(
+    private void bindConnections(BoundMeters meters, Tags tags) {
+        meters.add(gauge(
+                        "balsa.connections.open",
+                        "Open connections on the client port",
+                        null,
+                        status ->
+                                status.connections().map(ConnectionCounts::open).orElse(0))
+                .tags(tags)::register);
+        meters.add(gauge(
                         "balsa.connections.limit",
                         "The limit of connections on the client port",
                         null,
                         status ->
                                 status.connections().map(ConnectionCounts::max).orElse(0))
-                .tags(tags)
-                .register(registry);
-        FunctionCounter.builder("balsa.connections.rejected", node, own -> own.status()
+                .tags(tags)::register);
+        meters.add(FunctionCounter.builder("balsa.connections.rejected", node, own -> own.status()
                         .connections()
                         .map(ConnectionCounts::rejected)
                         .orElse(0L))
                 .description("Connections that the client port rejected at its limit")
-                .tags(tags)
-                .register(registry);
+                .tags(tags)::register);
     }
 
     private Gauge.Builder<CoordinationNode> gauge(

@@ -2,6 +2,11 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.raft.node.NodeFigures;
+import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;
@@ -9,6 +14,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +67,6 @@ class NodeMetricsTest {
                     // Only the present leader shows it, and there may have been another election.
                     SimpleMeterRegistry ofLeader = new SimpleMeterRegistry();
                     new NodeMetrics(cluster.node(cluster.awaitLeader())).bindTo(ofLeader);
-                    // An application's registry only reads its gauges.
-                    ofLeader.get("balsa.raft.members").gauge().value();
                     Gauge lag = ofLeader.get("balsa.raft.follower.lag")
                             .tag("member", stopped)
                             .gauge();
@@ -102,6 +106,84 @@ class NodeMetricsTest {
                 });
             }
         }
+    }
+
+    @Test
+    void theMetersEndWithTheirNodeAndDescribeItsSuccessor(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.stopped(1, directory)) {
+            CoordinationNode first = cluster.start("n1");
+            new NodeMetrics(first).bindTo(registry);
+            cluster.stop("n1");
+            assertThat(registry.getMeters()).isEmpty();
+
+            CoordinationNode second = cluster.start("n1");
+            new NodeMetrics(second).bindTo(registry);
+            new NodeMetrics(first).bindTo(registry);
+            second.awaitReady(TestTimeouts.DEFAULT);
+            assertThat(registry.get("balsa.raft.leader.known").gauge().value()).isOne();
+        }
+        assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void theSilenceOfAFollowerGrowsWhenItIsReadAlone() {
+        try (TestCluster cluster = TestCluster.inMemory(1)) {
+            CoordinationNode node = cluster.node("n1");
+            new NodeMetrics(node).bindTo(registry);
+            node.changeMembers(new MembershipChange.AddLearner(NodeId.of("n2"), "127.0.0.1:" + LocalPorts.free()))
+                    .join();
+            Gauge silence = awaitGauge("balsa.raft.follower.silence");
+            double before = silence.value();
+            Awaitility.await().until(() -> silence.value() > before);
+
+            node.changeMembers(new MembershipChange.Remove(NodeId.of("n2"))).join();
+            awaitNoGauge("balsa.raft.follower.silence");
+        }
+    }
+
+    @Test
+    void aLockWaitComesGrowsAndGoesWhenItIsReadAlone() {
+        try (TestCluster cluster = TestCluster.inMemory(1);
+                Session holder = cluster.node("n1").openSession();
+                Session waiter = cluster.node("n1").openSession()) {
+            new NodeMetrics(cluster.node("n1")).bindTo(registry);
+            LockRequest request = LockRequest.exclusive("contended", Duration.ofMinutes(5));
+            LockGrant held = holder.locks().acquire(request).orElseThrow();
+            Object unused = waiter.locks().acquireAsync(request.waiting(Duration.ofMinutes(5)));
+            Gauge wait = awaitGauge("balsa.state.lock.wait");
+            double before = wait.value();
+            Awaitility.await().until(() -> wait.value() > before);
+
+            holder.locks().release(held.id());
+            awaitNoGauge("balsa.state.lock.wait");
+        }
+    }
+
+    @Test
+    void measuringSendsNoReadWhileNobodyWaitsForALock() {
+        try (TestCluster cluster = TestCluster.inMemory(1)) {
+            CoordinationNode node = cluster.node("n1");
+            long before = requests(node);
+            NodeMetrics metrics = new NodeMetrics(node);
+            metrics.bindTo(registry);
+            metrics.refresh();
+            assertThat(requests(node)).isEqualTo(before);
+        }
+    }
+
+    private static long requests(CoordinationNode node) {
+        return node.raft().figures().requests().stream()
+                .filter(kind -> !kind.kind().equals("command"))
+                .mapToLong(NodeFigures.Requests::accepted)
+                .sum();
+    }
+
+    private Gauge awaitGauge(String name) {
+        return Awaitility.await().until(() -> registry.find(name).gauge(), Objects::nonNull);
+    }
+
+    private void awaitNoGauge(String name) {
+        Awaitility.await().until(() -> registry.find(name).gauges().isEmpty());
     }
 
     private record Measured(long index, double waitSeconds) {}

@@ -1,5 +1,6 @@
 package io.balsa.transaction.saga;
 
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,7 +16,8 @@ import java.util.Objects;
  * new SagaMetrics(sagas).bindTo(registry);
  * }</pre>
  *
- * <p>Only the application that uses this class needs Micrometer.
+ * <p>Closing the sagas removes them from the registry. A registry shows the {@link Sagas} that were bound last. Only
+ * the application that uses this class needs Micrometer.
  */
 public final class SagaMetrics implements MeterBinder {
     private final Sagas sagas;
@@ -27,32 +29,28 @@ public final class SagaMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder("balsa.sagas.active", sagas, Sagas::underWay)
+        BoundMeters meters = BoundMeters.until(sagas.whenClosed(), registry);
+        meters.add(Gauge.builder("balsa.sagas.active", sagas, Sagas::underWay)
                 .description("Sagas that this process executes now")
-                .baseUnit("sagas")
-                .register(registry);
-        Gauge.builder("balsa.sagas.threads.abandoned", sagas, Sagas::abandonedThreads)
+                .baseUnit("sagas")::register);
+        meters.add(Gauge.builder("balsa.sagas.threads.abandoned", sagas, Sagas::abandonedThreads)
                 .description("Threads that hang in steps that have timed out")
-                .baseUnit("threads")
-                .register(registry);
+                .baseUnit("threads")::register);
         for (SagaState state : List.of(SagaState.DONE, SagaState.COMPENSATED, SagaState.WAITING)) {
-            FunctionCounter.builder(
+            meters.add(FunctionCounter.builder(
                             "balsa.sagas.ended", sagas, own -> own.counts().ended(state))
                     .description("Sagas that were done or compensated, or began to wait for a human")
                     .baseUnit("sagas")
-                    .tag("state", state.name().toLowerCase(Locale.ROOT))
-                    .register(registry);
+                    .tag("state", state.name().toLowerCase(Locale.ROOT))::register);
         }
-        FunctionCounter.builder("balsa.sagas.attempts.failed", sagas, own -> own.counts()
+        meters.add(FunctionCounter.builder("balsa.sagas.attempts.failed", sagas, own -> own.counts()
                         .failedAttempts())
                 .description(
                         "Attempts of steps and compensations that have failed, took too long, or died with their process")
-                .baseUnit("attempts")
-                .register(registry);
-        FunctionCounter.builder(
+                .baseUnit("attempts")::register);
+        meters.add(FunctionCounter.builder(
                         "balsa.sagas.taken.over", sagas, own -> own.counts().takenOver())
                 .description("Sagas that this process has taken over from others, or from the queue")
-                .baseUnit("sagas")
-                .register(registry);
+                .baseUnit("sagas")::register);
     }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -68,6 +69,7 @@ public final class Sagas implements AutoCloseable {
     private final SagaRunner runner;
     private final SagaEnds ends;
     private final SagaCounts counts = new SagaCounts();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Map<String, Saga<?>> definitions;
     private final SagaTimer timer;
     private final Duration requestTimeout;
@@ -242,6 +244,10 @@ public final class Sagas implements AutoCloseable {
         return counts;
     }
 
+    CompletionStage<Void> whenClosed() {
+        return closed;
+    }
+
     /** The number of sagas that this process executes now. */
     int underWay() {
         return runner.underWay();
@@ -263,6 +269,7 @@ public final class Sagas implements AutoCloseable {
             clerks.shutdownNow();
             ownWorkers.ifPresent(ExecutorService::shutdownNow);
             ends.close();
+            closed.complete(null);
         }
     }
 

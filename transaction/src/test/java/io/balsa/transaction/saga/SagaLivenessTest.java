@@ -138,6 +138,25 @@ class SagaLivenessTest {
         return lines;
     }
 
+    @Test
+    void theMetersEndWithTheirSagasAndDescribeTheSuccessor() {
+        Saga<String> saga = Saga.named("metered").finalStep("a", NOTHING).build();
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        Sagas first = open(runner(session, saga));
+        new SagaMetrics(first).bindTo(registry);
+        first.close();
+        assertThat(registry.getMeters()).isEmpty();
+
+        Sagas second = open(runner(session, saga));
+        new SagaMetrics(second).bindTo(registry);
+        second.start(saga, "1", "");
+        until(() -> registry.get("balsa.sagas.ended")
+                        .tag("state", "done")
+                        .functionCounter()
+                        .count()
+                == 1);
+    }
+
     // ---- steps that hang -------------------------------------------------------------------------------------------
 
     @Test

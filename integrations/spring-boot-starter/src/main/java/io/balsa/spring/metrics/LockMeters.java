@@ -1,7 +1,9 @@
 package io.balsa.spring.metrics;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.LeasingLock;
 import io.balsa.lock.LockMetrics;
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -13,7 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** The meters of the locks that were acquired through one {@link DistributedLock}. They read its {@link LockMetrics}. */
+/**
+ * The meters of the locks that were acquired through one {@link DistributedLock}. They read its {@link LockMetrics}.
+ *
+ * <p>Closing the locks removes them from the registry. Those of your own implementation or wrapper stay until they are
+ * replaced: a registry shows the object that was bound last under a name.
+ */
 public final class LockMeters implements MeterBinder {
     private final DistributedLock locks;
     private final Tags tags;
@@ -31,65 +38,61 @@ public final class LockMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge(registry, "balsa.locks.held", "Locks that this process holds", LockMetrics::held);
-        gauge(registry, "balsa.locks.waiting", "Acquisitions that are under way", LockMetrics::waiting);
+        BoundMeters meters = locks instanceof LeasingLock own
+                ? BoundMeters.until(own.whenClosed(), registry)
+                : new BoundMeters(registry);
+        gauge(meters, "balsa.locks.held", "Locks that this process holds", LockMetrics::held);
+        gauge(meters, "balsa.locks.waiting", "Acquisitions that are under way", LockMetrics::waiting);
         String acquisitions = "balsa.locks.acquisitions";
         String ended = "Acquisitions that have ended";
-        counter(registry, acquisitions, ended, "acquired", LockMetrics::acquired);
-        counter(registry, acquisitions, ended, "not_free", LockMetrics::notAcquired);
-        counter(registry, acquisitions, ended, "failed", LockMetrics::failed);
-        counter(registry, "balsa.locks.ends", "Locks that this process held", "released", LockMetrics::released);
-        counter(registry, "balsa.locks.ends", "Locks that this process held", "lost", LockMetrics::lost);
-        counter(registry, "balsa.locks.renewals", "Renewals of locks", "renewed", LockMetrics::renewals);
-        counter(registry, "balsa.locks.renewals", "Renewals of locks", "failed", LockMetrics::failedRenewals);
+        counter(meters, acquisitions, ended, "acquired", LockMetrics::acquired);
+        counter(meters, acquisitions, ended, "not_free", LockMetrics::notAcquired);
+        counter(meters, acquisitions, ended, "failed", LockMetrics::failed);
+        counter(meters, "balsa.locks.ends", "Locks that this process held", "released", LockMetrics::released);
+        counter(meters, "balsa.locks.ends", "Locks that this process held", "lost", LockMetrics::lost);
+        counter(meters, "balsa.locks.renewals", "Renewals of locks", "renewed", LockMetrics::renewals);
+        counter(meters, "balsa.locks.renewals", "Renewals of locks", "failed", LockMetrics::failedRenewals);
         timer(
-                registry,
+                meters,
                 "balsa.locks.wait",
                 "How long it took to acquire a lock",
                 LockMetrics::acquired,
                 metrics -> metrics.waited().toNanos());
         timer(
-                registry,
+                meters,
                 "balsa.locks.hold",
                 "How long a lock was held",
                 metrics -> metrics.released() + metrics.lost(),
                 metrics -> metrics.holding().toNanos());
     }
 
-    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<LockMetrics> value) {
-        Gauge.builder(name, locks, own -> value.applyAsDouble(own.metrics()))
+    private void gauge(BoundMeters meters, String name, String description, ToDoubleFunction<LockMetrics> value) {
+        meters.add(Gauge.builder(name, locks, own -> value.applyAsDouble(own.metrics()))
                 .description(description)
                 .baseUnit("locks")
-                .tags(tags)
-                .register(registry);
+                .tags(tags)::register);
     }
 
     private void counter(
-            MeterRegistry registry,
-            String name,
-            String description,
-            String outcome,
-            ToDoubleFunction<LockMetrics> value) {
-        FunctionCounter.builder(name, locks, own -> value.applyAsDouble(own.metrics()))
+            BoundMeters meters, String name, String description, String outcome, ToDoubleFunction<LockMetrics> value) {
+        meters.add(FunctionCounter.builder(name, locks, own -> value.applyAsDouble(own.metrics()))
                 .description(description)
-                .tags(tags.and("outcome", outcome))
-                .register(registry);
+                .tags(tags.and("outcome", outcome))::register);
     }
 
     private void timer(
-            MeterRegistry registry,
+            BoundMeters meters,
             String name,
             String description,
             ToLongFunction<LockMetrics> count,
             ToDoubleFunction<LockMetrics> nanos) {
-        FunctionTimer.builder(
+        meters.add(FunctionTimer.builder(
                         name,
                         locks,
                         own -> count.applyAsLong(own.metrics()),
                         own -> nanos.applyAsDouble(own.metrics()),
                         TimeUnit.NANOSECONDS)
                 .description(description)
-                .tags(tags)
-                .register(registry);
+                .tags(tags)::register);
     }
 }

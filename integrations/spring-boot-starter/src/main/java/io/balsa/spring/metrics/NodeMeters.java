@@ -5,7 +5,7 @@ import io.balsa.statemachine.node.NodeMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-/** The meters of the application's own node: those of {@link NodeMetrics}. */
+/** The meters of the application's own node: those of {@link NodeMetrics}, which are removed when it closes. */
 public final class NodeMeters implements MeterBinder {
     private final NodeMetrics metrics;
 

@@ -3,12 +3,14 @@ package io.balsa.spring.metrics;
 import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionMetrics;
 import io.balsa.lock.Partitions;
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.spring.PartitionedMethods;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /** The meters of the groups of {@link io.balsa.spring.Partitioned} methods. */
 final class PartitionMeters implements MeterBinder {
@@ -20,8 +22,9 @@ final class PartitionMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        BoundMeters meters = BoundMeters.until(methods.whenDestroyed(), registry);
         for (String name : methods.names()) {
-            Group group = new Group(registry, name, methods);
+            Group group = new Group(meters, name, methods);
             group.gauge("count", "The number of partitions in effect", of(PartitionMetrics::count));
             group.gauge("instances", "The live instances of the group", of(PartitionMetrics::instances));
             group.gauge("unowned", "The group's partitions without an owner", of(PartitionMetrics::unowned));
@@ -42,19 +45,18 @@ final class PartitionMeters implements MeterBinder {
         return partitions -> metric.applyAsDouble(partitions.metrics());
     }
 
-    private record Group(MeterRegistry registry, String name, PartitionedMethods methods) {
+    private record Group(BoundMeters meters, String name, PartitionedMethods methods) {
         void gauge(String meter, String description, ToDoubleFunction<Partitions> value) {
-            Gauge.builder("balsa.partitions." + meter, methods, read(value))
+            meters.add(Gauge.builder("balsa.partitions." + meter, methods, read(value))
                     .description(description)
-                    .tag("group", name)
-                    .register(registry);
+                    .tag("group", name)::register);
         }
 
-        void counter(String meter, String description, ToDoubleFunction<PartitionMetrics> value) {
-            FunctionCounter.builder("balsa.partitions." + meter, methods, read(of(value)))
+        void counter(String meter, String description, ToLongFunction<PartitionMetrics> value) {
+            meters.add(FunctionCounter.builder(
+                            "balsa.partitions." + meter, methods, all -> (double) all.total(name, value))
                     .description(description)
-                    .tag("group", name)
-                    .register(registry);
+                    .tag("group", name)::register);
         }
 
         private ToDoubleFunction<PartitionedMethods> read(ToDoubleFunction<Partitions> value) {

@@ -1,5 +1,6 @@
 package io.balsa.spring.metrics;
 
+import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;
 import io.micrometer.core.instrument.Gauge;
@@ -10,7 +11,11 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** The meters of a session: its state, and for how long it lives if the cluster does not answer any more. */
+/**
+ * The meters of a session: its state, and for how long it lives if the cluster does not answer any more.
+ *
+ * <p>They are removed from the registry when the session has closed. A registry shows the session that was bound last.
+ */
 public final class SessionMeters implements MeterBinder {
     private final Session session;
 
@@ -21,15 +26,22 @@ public final class SessionMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        for (SessionState state : SessionState.values()) {
-            Gauge.builder("balsa.session.state", session, own -> own.state() == state ? 1 : 0)
-                    .description("1 for the state that the session is in, and 0 for the others")
-                    .tag("state", state.name().toLowerCase(Locale.ROOT))
-                    .register(registry);
+        if (session.state() == SessionState.CLOSED) {
+            return;
         }
-        TimeGauge.builder("balsa.session.remaining", session, TimeUnit.MILLISECONDS, own -> own.remaining()
+        BoundMeters meters = new BoundMeters(registry);
+        session.addListener(state -> {
+            if (state == SessionState.CLOSED) {
+                meters.close();
+            }
+        });
+        for (SessionState state : SessionState.values()) {
+            meters.add(Gauge.builder("balsa.session.state", session, own -> own.state() == state ? 1 : 0)
+                    .description("1 for the state that the session is in, and 0 for the others")
+                    .tag("state", state.name().toLowerCase(Locale.ROOT))::register);
+        }
+        meters.add(TimeGauge.builder("balsa.session.remaining", session, TimeUnit.MILLISECONDS, own -> own.remaining()
                         .toMillis())
-                .description("How long the session lives for certain if the cluster does not answer any more")
-                .register(registry);
+                .description("How long the session lives for certain if the cluster stops responding")::register);
     }
 }

@@ -15,48 +15,35 @@ import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** The meters of one Raft node in one registry. They read what the node counts anyway, when the registry asks. Thread-safe. */
-public final class RaftMeters implements AutoCloseable {
+public final class RaftMeters {
     /** The upper ends of the buckets, from a fast SSD to a disk that can't carry a cluster. */
     private static final Duration[] SYNC_BUCKETS = Stream.of(
                     100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000)
             .map(micros -> Duration.ofNanos(micros * 1_000L))
             .toArray(Duration[]::new);
 
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final double MILLIS_PER_SECOND = 1_000;
 
     private final RaftNode node;
-    private final MeterRegistry registry;
+    private final BoundMeters meters;
     private final Tags tags;
     private final Runnable measureMore;
-    private final List<Meter> meters = new ArrayList<>();
-    private final List<PerFollower> perFollower;
+    private final List<BoundMeters.Family> perFollower;
     private final SecurityMeters security;
-
-    private final ReentrantLock measuring = new ReentrantLock();
-    private volatile long measuredNanos = System.nanoTime() - INTERVAL_NANOS;
-    private boolean isClosed;
-
-    private record PerFollower(MultiGauge gauges, Figure figure) {}
 
     private interface Figure {
         double of(NodeStatus leader, MemberProgress member);
@@ -74,11 +61,11 @@ public final class RaftMeters implements AutoCloseable {
             Optional<TlsContext> tls,
             HostMonitor host,
             FailureCounts rejected,
-            MeterRegistry registry,
+            BoundMeters meters,
             Tags tags,
             Runnable measureMore) {
         this.node = node;
-        this.registry = registry;
+        this.meters = meters;
         this.tags = tags;
         this.measureMore = measureMore;
         perFollower = List.of(
@@ -102,7 +89,7 @@ public final class RaftMeters implements AutoCloseable {
                         "How long a member took to answer the leader's latest heartbeat",
                         "seconds",
                         (leader, member) -> member.roundTripMillis() / MILLIS_PER_SECOND));
-        security = new SecurityMeters(host::security, registry, tags);
+        security = new SecurityMeters(host::security, meters, tags);
         bindLeadership();
         bindMembers();
         bindLog();
@@ -111,53 +98,29 @@ public final class RaftMeters implements AutoCloseable {
         for (int kind = 0; kind < node.figures().requests().size(); kind++) {
             bindRequests(kind, rejected);
         }
+        meters.keepUpdating(this::measure);
+        measure();
     }
 
-    private PerFollower perFollower(String name, String description, String unit, Figure figure) {
-        return new PerFollower(
-                MultiGauge.builder("balsa.raft.follower." + name)
-                        .description(description)
-                        .baseUnit(unit)
-                        .tags(tags)
-                        .register(registry),
-                figure);
-    }
-
-    /** Measures the followers now. Otherwise that happens when a registry reads the meters, and it gets the results at the next time. */
-    public void measure() {
-        measuring.lock();
-        try {
-            if (isClosed) {
-                return;
-            }
-            measuredNanos = System.nanoTime();
+    private BoundMeters.Family perFollower(String name, String description, String unit, Figure figure) {
+        return meters.family("balsa.raft.follower." + name, description, unit, tags, "member", id -> {
             NodeStatus status = node.status();
-            for (PerFollower each : perFollower) {
-                each.gauges()
-                        .register(
-                                status.progress().stream()
-                                        .map(member -> MultiGauge.Row.of(
-                                                Tags.of("member", member.id().toString()),
-                                                each.figure().of(status, member)))
-                                        .toList(),
-                                true);
-            }
-            security.measure();
-            measureMore.run();
-        } finally {
-            measuring.unlock();
-        }
+            return status.progress().stream()
+                    .filter(member -> member.id().toString().equals(id))
+                    .mapToDouble(member -> figure.of(status, member))
+                    .findFirst()
+                    .orElse(Double.NaN);
+        });
     }
 
-    /** Never waits: the registry that reads a gauge may hold a lock that the measuring thread needs. */
-    private void measureIfDue() {
-        if (System.nanoTime() - measuredNanos >= INTERVAL_NANOS && measuring.tryLock()) {
-            try {
-                measure();
-            } finally {
-                measuring.unlock();
-            }
-        }
+    /** Adds and removes the gauges whose tags change. That also happens once per second. */
+    public synchronized void measure() {
+        List<String> followers = node.status().progress().stream()
+                .map(member -> member.id().toString())
+                .toList();
+        perFollower.forEach(family -> family.show(followers));
+        security.measure();
+        measureMore.run();
     }
 
     private void bindLeadership() {
@@ -181,8 +144,7 @@ public final class RaftMeters implements AutoCloseable {
                         .leaderUnchanged()
                         .toMillis())
                 .description("For how long the node has known its present leader, or has had none")
-                .tags(tags)
-                .register(registry));
+                .tags(tags)::register);
         counter(
                 "balsa.raft.leader.changes",
                 "How often the node heard of a new leader",
@@ -198,10 +160,9 @@ public final class RaftMeters implements AutoCloseable {
                 null,
                 tags,
                 own -> own.members().isLearner(own.id()) ? 1 : 0);
-        gauge("balsa.raft.members", "Members of the cluster", "members", tags, own -> {
-            measureIfDue();
-            return own.members().members().size();
-        });
+        gauge("balsa.raft.members", "Members of the cluster", "members", tags, own -> own.members()
+                .members()
+                .size());
         gauge(
                 "balsa.raft.members.reachable",
                 "Members that the node has a connection to, and itself",
@@ -221,19 +182,15 @@ public final class RaftMeters implements AutoCloseable {
                 BaseUnits.BYTES,
                 tags,
                 own -> own.figures().unsyncedBytes());
-        Timer syncs = Timer.builder("balsa.raft.log.sync")
-                .description("How long the disk took to make entries durable")
-                .serviceLevelObjectives(SYNC_BUCKETS)
-                .tags(tags)
-                .register(registry);
-        meters.add(syncs);
-        node.onSync(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
-        Timer waits = Timer.builder("balsa.raft.command.wait")
-                .description("How long commands waited for their turn at the leader's log, if they had to wait")
-                .tags(tags)
-                .register(registry);
-        meters.add(waits);
-        node.onCommandWait(nanos -> waits.record(nanos, TimeUnit.NANOSECONDS));
+        meters.add(Timer.builder("balsa.raft.log.sync")
+                        .description("How long the disk took to make entries durable")
+                        .serviceLevelObjectives(SYNC_BUCKETS)
+                        .tags(tags)::register)
+                .ifPresent(syncs -> node.onSync(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS)));
+        meters.add(Timer.builder("balsa.raft.command.wait")
+                        .description("How long commands waited for their turn at the leader's log, if they had to wait")
+                        .tags(tags)::register)
+                .ifPresent(waits -> node.onCommandWait(nanos -> waits.record(nanos, TimeUnit.NANOSECONDS)));
     }
 
     private void bindHealth() {
@@ -282,21 +239,18 @@ public final class RaftMeters implements AutoCloseable {
                 null,
                 tags.and("version", node.status().version().orElse("unknown")),
                 own -> 1);
-        Timer pauses = Timer.builder("balsa.process.pause")
-                .description(
-                        "For how long the node could not work: the process was stopped, collected garbage or found no free processor")
-                .tags(tags)
-                .register(registry);
-        meters.add(pauses);
-        node.onPause(nanos -> pauses.record(nanos, TimeUnit.NANOSECONDS));
+        meters.add(Timer.builder("balsa.process.pause")
+                        .description(
+                                "For how long the node could not work: the process was stopped, collected garbage or found no free processor")
+                        .tags(tags)::register)
+                .ifPresent(pauses -> node.onPause(nanos -> pauses.record(nanos, TimeUnit.NANOSECONDS)));
         meters.add(TimeGauge.builder("balsa.tls.certificate.remaining", node, TimeUnit.SECONDS, own -> tls.flatMap(
                                 TlsContext::ownCertificateRemains)
                         .map(rest -> (double) rest.toSeconds())
                         .orElse(Double.POSITIVE_INFINITY))
                 .description(
                         "For how long the certificate chain of the node is still valid; infinite without a certificate")
-                .tags(tags)
-                .register(registry));
+                .tags(tags)::register);
         gauge(
                 "balsa.tls.certificate.ends.soon",
                 "1 if a certificate in the node's chain should be replaced now, and 0 if not",
@@ -336,31 +290,13 @@ public final class RaftMeters implements AutoCloseable {
         meters.add(Gauge.builder(name, node, value)
                 .description(description)
                 .baseUnit(unit)
-                .tags(all)
-                .register(registry));
+                .tags(all)::register);
     }
 
     private void counter(String name, String description, String unit, Tags all, ToDoubleFunction<RaftNode> value) {
         meters.add(FunctionCounter.builder(name, node, value)
                 .description(description)
                 .baseUnit(unit)
-                .tags(all)
-                .register(registry));
-    }
-
-    /** Removes all meters from the registry. */
-    @Override
-    public void close() {
-        measuring.lock();
-        try {
-            if (!isClosed) {
-                isClosed = true;
-                perFollower.forEach(each -> each.gauges().register(List.of(), true));
-                security.close();
-                meters.forEach(registry::remove);
-            }
-        } finally {
-            measuring.unlock();
-        }
+                .tags(all)::register);
     }
 }

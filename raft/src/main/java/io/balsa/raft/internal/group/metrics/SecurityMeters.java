@@ -1,8 +1,6 @@
 package io.balsa.raft.internal.group.metrics;
 
 import io.balsa.raft.internal.health.SecurityReport;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;
 import java.util.List;
@@ -16,16 +14,16 @@ import java.util.function.Supplier;
  * read. Not thread-safe.
  */
 final class SecurityMeters {
-    private record Family(MultiGauge gauges, String label, Function<SecurityReport, Map<String, Integer>> values) {}
+    private record Family(BoundMeters.Family gauges, Function<SecurityReport, Map<String, Integer>> values) {}
 
     private final Supplier<Optional<SecurityReport>> report;
-    private final MeterRegistry registry;
+    private final BoundMeters meters;
     private final Tags tags;
     private final List<Family> families;
 
-    SecurityMeters(Supplier<Optional<SecurityReport>> report, MeterRegistry registry, Tags tags) {
+    SecurityMeters(Supplier<Optional<SecurityReport>> report, BoundMeters meters, Tags tags) {
         this.report = report;
-        this.registry = registry;
+        this.meters = meters;
         this.tags = tags;
         List<String> transports = List.of(SecurityReport.TLS, SecurityReport.PLAINTEXT);
         families = List.of(
@@ -54,17 +52,12 @@ final class SecurityMeters {
                         "Connected clients, in plaintext and by the key of their certificate",
                         "key",
                         SecurityReport::clients));
-        measure();
     }
 
     private Family family(
             String name, String description, String label, Function<SecurityReport, Map<String, Integer>> values) {
         return new Family(
-                MultiGauge.builder("balsa.security." + name)
-                        .description(description)
-                        .tags(tags)
-                        .register(registry),
-                label,
+                meters.family("balsa.security." + name, description, null, tags, label, row -> valueOf(values, row)),
                 values);
     }
 
@@ -82,18 +75,11 @@ final class SecurityMeters {
     /** Adds the meters of new keys, and removes those of former ones. */
     void measure() {
         report.get()
-                .ifPresent(now ->
-                        families.forEach(family -> family.gauges.register(family.values.apply(now).keySet().stream()
-                                .map(name ->
-                                        MultiGauge.Row.of(Tags.of(family.label, name), () -> valueOf(family, name)))
-                                .toList())));
+                .ifPresent(now -> families.forEach(
+                        family -> family.gauges.show(family.values.apply(now).keySet())));
     }
 
-    private int valueOf(Family family, String name) {
-        return report.get().map(family.values).map(values -> values.get(name)).orElse(0);
-    }
-
-    void close() {
-        families.forEach(family -> family.gauges.register(List.of(), true));
+    private int valueOf(Function<SecurityReport, Map<String, Integer>> values, String row) {
+        return report.get().map(values).map(all -> all.get(row)).orElse(0);
     }
 }

@@ -94,6 +94,10 @@ public final class LockTable {
         return holding != null ? Results.granted(holding) : acquireInUse(session, command);
     }
 
+    public boolean hasWaiters() {
+        return waiterCount > 0;
+    }
+
     /** Checks a command, and grants the lock if it has no holder and no waiter. Otherwise returns null and changes nothing. */
     public Holding acquireIfUnused(LiveSession session, AcquireLock command) throws Refused {
         checks.acquire(command);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -54,8 +55,8 @@ final class Candidacy implements AutoCloseable {
     }
 
     /** Stops the leader's work before the session is closed; see {@link SessionWork#stop}. */
-    void beforeSessionClose(Supplier<CompletableFuture<?>> stop) {
-        backend.beforeSessionClose(SessionWork.Kind.LEADERSHIP, stop);
+    void beforeSessionClose(Supplier<CompletableFuture<?>> stop, BooleanSupplier isOfCaller) {
+        backend.beforeSessionClose(SessionWork.Kind.LEADERSHIP, stop, isOfCaller);
     }
 
     /** See {@link LeaderElection#campaign}. */

@@ -51,7 +51,7 @@ final class LastingCampaign implements Registration {
         this.listener = listener;
         this.timer = candidacy.timer();
         this.onEnd = onEnd;
-        candidacy.beforeSessionClose(this::stopForSessionClose);
+        candidacy.beforeSessionClose(this::stopForSessionClose, this::isListenersThread);
     }
 
     /** The campaign itself fails once the session is closed, and its listener hears that. */
@@ -227,6 +227,10 @@ final class LastingCampaign implements Registration {
 
     /** The listener's own thread gets a completed future, because it can't wait for itself. */
     private CompletableFuture<Void> unlessOwn(CompletableFuture<Void> end) {
-        return telling == Thread.currentThread() ? CompletableFuture.completedFuture(null) : end;
+        return isListenersThread() ? CompletableFuture.completedFuture(null) : end;
+    }
+
+    private boolean isListenersThread() {
+        return telling == Thread.currentThread();
     }
 }

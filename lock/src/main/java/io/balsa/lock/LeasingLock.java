@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -68,16 +67,26 @@ public final class LeasingLock implements DistributedLock {
         this.timer = timer;
         SelfWaits.add(this);
         if (backend instanceof NativeBackend cluster) {
-            cluster.beforeSessionClose(SessionWork.Kind.LOCKED, stopping(new WeakReference<>(this)));
+            stopBeforeSessionClose(cluster, new WeakReference<>(this));
         }
     }
 
     /** The session must not keep locks in memory that the application has dropped. Running work refers to them. */
-    private static Supplier<CompletableFuture<?>> stopping(WeakReference<LeasingLock> reference) {
-        return () -> {
-            LeasingLock locks = reference.get();
-            return locks == null ? CompletableFuture.completedFuture(null) : locks.stopForSessionClose();
-        };
+    private static void stopBeforeSessionClose(NativeBackend cluster, WeakReference<LeasingLock> reference) {
+        cluster.beforeSessionClose(
+                SessionWork.Kind.LOCKED,
+                () -> {
+                    LeasingLock locks = reference.get();
+                    return locks == null ? CompletableFuture.completedFuture(null) : locks.stopForSessionClose();
+                },
+                () -> {
+                    LeasingLock locks = reference.get();
+                    return locks != null && locks.hasWorkOfCaller();
+                });
+    }
+
+    private boolean hasWorkOfCaller() {
+        return leases.all().stream().anyMatch(lease -> lease.scope().isPresent() && SelfWaits.isOfCaller(lease));
     }
 
     /** Offers the locks of a backend, which is closed with them. */
@@ -341,9 +350,6 @@ public final class LeasingLock implements DistributedLock {
 
     private void check(String key, Duration ttl) {
         check(key);
-        if (isSessionClosing) {
-            throw closedFailure();
-        }
         if (key.isEmpty()) {
             throw new IllegalArgumentException("the key of a lock is empty; name the lock");
         }

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The locks of a Balsa cluster, over a session that the application opened and closes. */
@@ -71,8 +72,8 @@ final class NativeBackend implements LockBackend {
     }
 
     /** See {@link SessionEnd#beforeClose}. */
-    void beforeSessionClose(SessionWork.Kind kind, Supplier<CompletableFuture<?>> stop) {
-        end.beforeClose(kind, stop);
+    void beforeSessionClose(SessionWork.Kind kind, Supplier<CompletableFuture<?>> stop, BooleanSupplier isOfCaller) {
+        end.beforeClose(kind, stop, isOfCaller);
     }
 
     @Override

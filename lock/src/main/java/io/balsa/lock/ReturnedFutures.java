@@ -13,6 +13,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Follows the work of {@code withLock} or {@code withLockAsync} that goes on after it has returned a future. */
 // The caller gets the outcome from the future itself, or from its copy.
@@ -38,7 +39,8 @@ final class ReturnedFutures {
         end.await(value);
         if (value instanceof CompletableFuture<?> work && work.getClass() == CompletableFuture.class) {
             CompletableFuture<Object> copy = new CompletableFuture<>();
-            passOutcome(work, scope, copy, end::wasHeld, () -> {
+            // A handler of the copy gets the same exception as one of the work's future, wrapped or not.
+            passOutcome(work, scope, copy, UnaryOperator.identity(), end::wasHeld, () -> {
                 end.reach();
                 return released;
             });
@@ -58,12 +60,14 @@ final class ReturnedFutures {
      * Completes the caller's future after the work and the release, or fails it as soon as a lock is lost. The work's
      * future is left alone: cancelling it would stop no running code, and hide when the other keys can be released.
      *
+     * @param reported makes the failure of the result from that of the work, or null from null
      * @param wasHeld says whether the locks have lasted, once the work has finished
      */
     static <T> void passOutcome(
             CompletionStage<? extends T> work,
             LockScope scope,
             CompletableFuture<T> result,
+            UnaryOperator<Throwable> reported,
             BooleanSupplier wasHeld,
             Supplier<CompletableFuture<?>> release) {
         CompletableFuture<T> finished = new CompletableFuture<>();
@@ -71,11 +75,15 @@ final class ReturnedFutures {
         work.whenComplete((value, failure) -> {
             loss.close();
             Throwable cause = Futures.unwrap(failure);
-            Throwable outcome = wasHeld.getAsBoolean() ? cause : scope.lost(true, value, cause);
+            Throwable outcome = wasHeld.getAsBoolean() ? reported.apply(failure) : scope.lost(true, value, cause);
             release.get().thenRun(() -> {
                 // In this order: a continuation of the result may wait for the final outcome.
                 Futures.complete(finished, value, cause);
-                Futures.complete(result, value, outcome);
+                if (outcome == null) {
+                    result.complete(value);
+                } else {
+                    result.completeExceptionally(outcome);
+                }
             });
         });
     }

@@ -150,7 +150,8 @@ final class ScopedCalls {
             if (result.isDone() || (failure != null && !scope.retriesAfter(failure))) {
                 abort(scope, failure);
             } else if (failure == null && scope.holdsAll()) {
-                ReturnedFutures.passOutcome(start(scope), scope, result, scope::isValid, scope::closeAsync);
+                ReturnedFutures.passOutcome(
+                        start(scope), scope, result, Futures::unwrap, scope::isValid, scope::closeAsync);
             } else if (scope.isRevoked()) {
                 abort(scope, scope.lost(false, null, null));
             } else {

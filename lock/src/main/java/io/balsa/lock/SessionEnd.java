@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +28,7 @@ final class SessionEnd implements SessionListener, SessionWork, Urgent, AutoClos
     private final Registration registration;
     private final Set<Told> told = ConcurrentHashMap.newKeySet();
     private final Map<Kind, Supplier<CompletableFuture<?>>> stops = new ConcurrentHashMap<>();
+    private final Map<Kind, BooleanSupplier> callerChecks = new ConcurrentHashMap<>();
 
     /**
      * The listener of one lease, called at most once: by the session, or by the thread that adds it after the session has ended.
@@ -61,9 +63,19 @@ final class SessionEnd implements SessionListener, SessionWork, Urgent, AutoClos
         registration = session.addListener(this);
     }
 
-    /** Sets how the work of one kind is stopped before the session is closed; see {@link SessionWork#stop}. */
-    void beforeClose(Kind kind, Supplier<CompletableFuture<?>> stop) {
+    /**
+     * Sets how the work of one kind is stopped before the session is closed; see {@link SessionWork#stop}.
+     *
+     * @param isOfCaller whether the calling thread runs that work
+     */
+    void beforeClose(Kind kind, Supplier<CompletableFuture<?>> stop, BooleanSupplier isOfCaller) {
+        callerChecks.put(kind, isOfCaller);
         stops.put(kind, stop);
+    }
+
+    @Override
+    public boolean runsOnCallingThread() {
+        return callerChecks.values().stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     @Override

@@ -234,6 +234,48 @@ class SessionCloseTest {
         assertThat(after).isCompletedWithValue(SessionState.CONNECTED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondCloseFromElsewhereReturnsWhenTheSessionHasEnded(boolean isAsync) {
+        locks.acquire("plain", HOUR);
+        var unused = locks.withLock("a", HOUR, held -> new CompletableFuture<Void>());
+        CompletableFuture<Void> first = session.closeAsync();
+        close(isAsync);
+        assertThat(session.state()).isEqualTo(SessionState.CLOSED);
+        await().until(first::isDone);
+        assertThat(observer.locks().list("")).isEmpty();
+    }
+
+    @Test
+    void aSecondCloseFromTheWorkOfWithLockDoesNotWaitForTheFirst() {
+        CompletableFuture<Void> mayStop = new CompletableFuture<>();
+        lead(() -> {}, mayStop::join);
+        CompletableFuture<Void> first = session.closeAsync();
+        boolean isDone = locks.withLock("a", HOUR, held -> session.closeAsync().isDone());
+        mayStop.complete(null);
+        first.join();
+        assertThat(isDone).isTrue();
+    }
+
+    @Test
+    void anAsynchronousRequestAfterTheCloseFailsItsFuture() {
+        session.close();
+        assertThat(locks.acquireAsync("a", HOUR, HOUR))
+                .failsWithin(TestTimeouts.DEFAULT)
+                .withThrowableThat()
+                .withCauseInstanceOf(NotAppliedException.class);
+    }
+
+    @Test
+    void aHandlerOfTheCopyGetsTheExceptionAsTheWorksFutureWrapsIt() {
+        CompletableFuture<Void> source = new CompletableFuture<>();
+        CompletableFuture<Void> dependent = source.thenRun(() -> {});
+        CompletableFuture<Void> copy = locks.withLock("a", HOUR, held -> dependent);
+        source.completeExceptionally(new IllegalStateException("declined"));
+        assertThat(copy.handle((value, failure) -> failure).join())
+                .isSameAs(dependent.handle((value, failure) -> failure).join());
+    }
+
     @Test
     void aSessionWithoutRunningWorkClosesAtOnceAndSendsNoRelease() {
         LockLease lease = locks.acquire("plain", HOUR);

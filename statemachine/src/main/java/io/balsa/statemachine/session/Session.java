@@ -253,6 +253,7 @@ public interface Session extends TransactionClient, AutoCloseable {
      * <p>Before all that, it stops the work that relies on its locks, which can still use the session meanwhile. It
      * ends the leaderships of {@code keepCampaigning}, and waits up to 10 s for {@code onDeposed}. Then it notifies the
      * work of {@code withLock}, and waits up to 1 s for it. It does not wait for work that runs on the calling thread.
+     * A second close during these waits returns when the session has ended, unless that work itself calls it.
      */
     @Override
     void close();

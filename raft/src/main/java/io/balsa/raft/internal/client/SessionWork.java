@@ -34,6 +34,11 @@ public interface SessionWork {
      */
     CompletableFuture<?> stop(Kind kind);
 
+    /** Whether the calling thread runs such work, so that a close by another thread waits for it. */
+    default boolean runsOnCallingThread() {
+        return false;
+    }
+
     /**
      * Stops all work, one kind after the other.
      *

@@ -79,6 +79,9 @@ public final class ClientSession implements Session {
 
     private final AtomicBoolean isClosing = new AtomicBoolean();
 
+    /** Completed when the session has ended at the cluster too, or can't be ended there. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     private ClientSession(
             RaftClient client,
             Runnable closeClient,
@@ -350,17 +353,28 @@ public final class ClientSession implements Session {
             } finally {
                 end(true);
             }
+        } else {
+            earlierClose().join();
         }
+    }
+
+    /**
+     * What a second close waits for. While the first one is stopping the work, the session is still open, and a caller
+     * that went on to stop its node or its process would leave the locks held until they expire.
+     */
+    private CompletableFuture<Void> earlierClose() {
+        return engine.isClosed() || work.stream().anyMatch(SessionWork::runsOnCallingThread)
+                ? CompletableFuture.completedFuture(null)
+                : ended.thenRunAsync(() -> {}, ApplicationThreads.shared());
     }
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        CompletableFuture<Void> closed = new CompletableFuture<>();
-        if (isClosing.compareAndSet(false, true)) {
-            SessionWork.stopAll(work, ApplicationThreads.shared()).thenRun(() -> endAsync(closed));
-        } else {
-            closed.complete(null);
+        if (!isClosing.compareAndSet(false, true)) {
+            return earlierClose();
         }
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        SessionWork.stopAll(work, ApplicationThreads.shared()).thenRun(() -> endAsync(closed));
         return closed;
     }
 
@@ -371,6 +385,7 @@ public final class ClientSession implements Session {
         }
         // Not in the loop: the owner of the client and the continuations of the caller may block.
         engine.deliver(endHere(true)).whenComplete((end, failure) -> {
+            ended.complete(null);
             closeClient.run();
             runtime.end();
             closed.complete(null);
@@ -391,6 +406,8 @@ public final class ClientSession implements Session {
                     "session {} was closed here; whether it has ended at the cluster is unknown: {}",
                     id(),
                     e.getMessage());
+        } finally {
+            ended.complete(null);
         }
         closeClient.run();
         runtime.end();

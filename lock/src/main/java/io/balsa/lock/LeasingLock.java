@@ -15,6 +15,7 @@ import java.lang.StackWalker.StackFrame;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -426,13 +427,12 @@ public final class LeasingLock implements DistributedLock {
 
     /** Notifies the work under these leases. The result completes when that of other threads has stopped. */
     private static CompletableFuture<Void> stopWork(List<BackendLease> leases, String reason) {
-        List<CompletableFuture<Void>> awaited = new ArrayList<>();
+        Map<LockScope, CompletableFuture<Void>> stopped = new HashMap<>();
         for (BackendLease lease : leases) {
             lease.scope()
-                    .map(scope -> scope.stop(reason))
-                    .filter(stopped -> !SelfWaits.isOfCaller(lease))
-                    .ifPresent(awaited::add);
+                    .ifPresent(scope ->
+                            stopped.computeIfAbsent(scope, first -> scope.stop(reason, SelfWaits.isOfCaller(lease))));
         }
-        return CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(stopped.values().toArray(CompletableFuture[]::new));
     }
 }

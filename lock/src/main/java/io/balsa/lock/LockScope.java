@@ -328,10 +328,20 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     /**
      * Notifies the work, because its {@link DistributedLock} or its session is being closed.
      *
-     * @return completes when no work runs under these locks any more
+     * @param isOfCaller whether the calling thread holds the locks, so that it can only wait for a returned future
+     * @return completes when no other work runs under these locks any more
      */
-    CompletableFuture<Void> stop(String reason) {
+    CompletableFuture<Void> stop(String reason, boolean isOfCaller) {
+        // This comes first, since it closes the scope if its future is complete, and Balsa had not yet heard of that.
+        CompletableFuture<?>[] futures = leases.stream()
+                .map(lease -> lease.lastWork.get())
+                .filter(end -> end != null && end.awaitsFuture())
+                .map(WorkEnd::reached)
+                .toArray(CompletableFuture[]::new);
         revoke(reason);
+        if (isOfCaller) {
+            return CompletableFuture.allOf(futures);
+        }
         // After the revocation, a scope that still lacks a key can't start its work.
         return leases.size() < keys.size() ? CompletableFuture.completedFuture(null) : closed;
     }

@@ -126,7 +126,7 @@ final class ReturnedFutures {
         ApplicationThreads.schedule(Duration.ofMillis(delayMillis), () -> {
             boolean isRunning = false;
             try {
-                isRunning = !future.isDone() && !isTimerHandle(future);
+                isRunning = !end.reached().isDone() && !future.isDone() && !isTimerHandle(future);
             } finally {
                 if (isRunning) {
                     poll(future, end, Math.min(2 * delayMillis, MAX_POLL_MILLIS));

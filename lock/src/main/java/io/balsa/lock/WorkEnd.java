@@ -45,6 +45,11 @@ final class WorkEnd {
         return reached.isDone();
     }
 
+    /** Whether the work has returned a future, and has not finished according to {@link #isReached}. */
+    boolean awaitsFuture() {
+        return returned != null && !isReached();
+    }
+
     /** Whether the locks have lasted as long as the work, which has just finished. */
     boolean wasHeld() {
         // In this order, since the field is set before the release.

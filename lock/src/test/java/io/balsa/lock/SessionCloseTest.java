@@ -4,23 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.lock.internal.observers.EnclosingTransactions;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionListener;
 import io.balsa.statemachine.session.SessionState;
 import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -143,6 +152,65 @@ class SessionCloseTest {
         session.close();
         assertThatThrownBy(call::join).hasCauseInstanceOf(LockLostException.class);
         assertThat(observer.locks().show("a").isHeld()).isFalse();
+    }
+
+    @Test
+    void workThatHasFinishedUnnoticedIsNeitherStoppedNorAwaited() {
+        Thread caller = Thread.currentThread();
+        AtomicBoolean isFinished = new AtomicBoolean();
+        // Only this thread sees the end, as if the next poll were not yet due.
+        Future<Void> task = new FutureTask<>(() -> null) {
+            @Override
+            public boolean isDone() {
+                return isFinished.get() && Thread.currentThread() == caller;
+            }
+        };
+        AtomicReference<LockScope> scope = new AtomicReference<>();
+        Future<Void> returned = locks.withLock("a", HOUR, held -> {
+            scope.set((LockScope) held);
+            return task;
+        });
+        assertThat(returned).isSameAs(task);
+        isFinished.set(true);
+        assertThat(wouldWait()).isFalse();
+        assertThat(scope.get().isRevoked()).isFalse();
+    }
+
+    @Test
+    void theThreadOfATransactionWaitsForTheFutureThatItsWorkHasReturned() {
+        CompletableFuture<Void> running = new CompletableFuture<>();
+        CompletableFuture<Void> call;
+        try (Registration transaction = EnclosingTransactions.install(new OpenTransaction())) {
+            assertThat(transaction).isNotNull();
+            call = locks.withLock("a", HOUR, held -> running);
+        }
+        assertThat(wouldWait()).isTrue();
+        assertThatThrownBy(call::join).hasCauseInstanceOf(LockLostException.class);
+        running.complete(null);
+        assertThat(wouldWait()).isFalse();
+    }
+
+    /** Keeps every lock, and never completes. */
+    private static final class OpenTransaction implements EnclosingTransactions {
+        @Override
+        public boolean keeps(DistributedLock locks, String key) {
+            return false;
+        }
+
+        @Override
+        public Optional<Share> reenter(DistributedLock locks, String key) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Registration checkCommits(LockScope scope, Collection<String> keys) {
+            return () -> {};
+        }
+
+        @Override
+        public boolean keep(LockScope scope, Collection<String> keys, CompletionStage<?> work) {
+            return true;
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -196,6 +197,18 @@ public record HealthReport(
                 .findFirst();
     }
 
+    /** The warnings of many workers must not displace a problem or a broken link, which change the verdict. */
+    private List<Health.Finding> findingsThatFit() {
+        if (findings.size() <= MAX_FINDINGS) {
+            return findings;
+        }
+        return findings.stream()
+                .sorted(Comparator.comparing((Health.Finding finding) -> !finding.isProblem())
+                        .thenComparing(finding -> !LinkRules.isLink(finding)))
+                .limit(MAX_FINDINGS)
+                .toList();
+    }
+
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -207,7 +220,7 @@ public record HealthReport(
             out.writeBoolean(isSlow);
             out.writeBoolean(hasResigned);
             out.writeBoolean(isOutvoted);
-            List<Health.Finding> sent = findings.subList(0, Math.min(findings.size(), MAX_FINDINGS));
+            List<Health.Finding> sent = findingsThatFit();
             out.writeByte(sent.size());
             for (Health.Finding finding : sent) {
                 out.writeUTF(finding.member().value());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +62,19 @@ class HealthReportTest {
         byte[] bytes = with(Collections.nCopies(300, huge)).encode();
         assertThat(bytes.length).isLessThan(MemberMessages.MAX_BYTES);
         assertThat(HealthReport.decode(bytes).flatMap(HealthReport::problem)).isPresent();
+    }
+
+    @Test
+    void theWarningsOfManyWorkersDisplaceNoBrokenLinkAndNoProblem() {
+        Health.Finding link = LinkRules.broken(N1, NodeId.of("n2"), "host:1: no answer yet");
+        Health.Finding problem = Part.LOG.finding(N1, true, "hangs");
+        List<Health.Finding> findings = new ArrayList<>();
+        for (int worker = 0; worker < 50; worker++) {
+            findings.add(Part.CERTIFICATE.finding(NodeId.of("w" + worker), false, "has a certificate that expires"));
+        }
+        findings.addAll(List.of(link, problem));
+        assertThat(HealthReport.decode(with(findings).encode()).orElseThrow().findings())
+                .startsWith(problem, link, findings.get(0));
     }
 
     @Test

@@ -184,7 +184,8 @@ class HostsTest {
         List<HostProgress> progress = new CopyOnWriteArrayList<>();
         n1.hosts().withProgress(progress::add).replace("n3", "n3").join();
         await().until(() -> progress.stream().anyMatch(now -> now.movedReplicas() == now.totalReplicas()));
-        assertThat(n1.hosts().problems()).isEmpty();
+        // The replicas may have moved before the follower n2 has connected to the new n3.
+        await().untilAsserted(() -> assertThat(n1.hosts().problems()).isEmpty());
         assertThatThrownBy(() -> empty.start("new", Words::new)).hasMessageContaining("was replaced");
         n1.create("a", THREE).join();
         n1.create("b", THREE).join();

@@ -100,7 +100,7 @@ final class Logins implements AutoCloseable {
      * Finds the rights of a client.
      *
      * @return rights that allow nothing if it names no user. Fails with {@link ClientRefusedException} if its
-     * credentials are     wrong, or can't be checked now
+     *     credentials are wrong, or can't be checked now
      */
     CompletableFuture<UserRights> rightsOf(ClientIdentity client, AccessRules rules) {
         if (client.isMember()) {

@@ -579,7 +579,8 @@ public final class CoordinationNode implements AutoCloseable {
         /**
          * Lets certificates of your own CA count as those of nodes if they are valid for servers, and have one of these
          * as their common name or as a host. Those with this node's own subject, or with a member's ID or host, always
-         * count. A cluster key needs no names.
+         * count. A wildcard that covers a member's host counts only if it is listed here, or this node's own
+         * certificate has it. A cluster key needs no names.
          */
         public Builder nodeNames(String... names) {
             settings.security.addNodeNames(List.of(names));

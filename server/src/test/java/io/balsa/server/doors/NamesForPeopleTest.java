@@ -70,7 +70,7 @@ class NamesForPeopleTest {
         "kv list --keys-only, 1",
         "kv export, 1",
         "role list, 3",
-        "status, 7",
+        "status, 9",
         "kv delete missing-NASTY, 0",
         "lock release 1-1-1@NASTY, 0",
         "lock acquire NASTY --ttl 1s, 0",

@@ -3,7 +3,6 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
@@ -32,9 +31,10 @@ class MixedClientsIT {
             """
             import io.balsa.raft.core.NodeId;
             import io.balsa.raft.port.ClientResponse;
-            import %1$s.health.NextLeader;
-            import %1$s.network.client.*;
-            import %1$s.port.*;
+            import io.balsa.raft.internal.health.NextLeader;
+            import io.balsa.raft.internal.network.client.*;
+            import io.balsa.raft.internal.peers.HostAndPort;
+            import io.balsa.raft.internal.port.*;
             import java.util.Optional;
             public class AskForLeader {
                 public static void main(String[] args) {
@@ -135,10 +135,7 @@ class MixedClientsIT {
         String follower = follower();
         awaitLeaderAt(follower);
         String[] arguments = {cluster.address(cluster.awaitLeader()), cluster.address(follower), follower};
-        String addressType = areServersOld ? HostAndPort.class.getName() : "io.balsa.raft.adapter.HostAndPort";
-        String program = NEXT_LEADER.formatted(areServersOld ? "io.balsa.raft.internal" : "io.balsa.raft");
-        Path source =
-                Files.writeString(directory.resolve("AskForLeader.java"), "import " + addressType + ";\n" + program);
+        Path source = Files.writeString(directory.resolve("AskForLeader.java"), NEXT_LEADER);
 
         if (areServersOld) {
             ReleasedProgram.compile(source, directory).run(arguments);

@@ -134,6 +134,8 @@ module io.balsa.raft {
             io.balsa.statemachine,
             io.balsa.testing,
             io.balsa.transaction;
+    exports io.balsa.raft.internal.state.hosted to
+            io.balsa.simulation;
     exports io.balsa.raft.internal.state.sessions to
             io.balsa.statemachine;
     exports io.balsa.raft.internal.storage.backup to

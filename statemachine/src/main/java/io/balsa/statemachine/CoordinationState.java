@@ -46,7 +46,7 @@ final class CoordinationState {
         sessions = new SessionTable(limits, clock, deadlines);
         locks = new LockTable(limits, clock, deadlines, parkedReads, this::usedFormat);
         services = new ServiceRegistry(limits, clock, sessions, history, parkedReads, this::usedFormat);
-        keyValues = new KeyValueStore(limits, clock, parkedReads);
+        keyValues = new KeyValueStore(limits, clock, parkedReads, this::usedFormat);
         counters = new CounterTable(limits, clock, parkedReads);
         barriers = new BarrierTable(limits, clock, parkedReads);
         access = new AccessTable(limits, clock, deadlines, this::usedFormat);

@@ -59,6 +59,7 @@ class PlainCommandTest {
 
     private static final StateMachineLimits LIMITS = StateMachineLimits.DEFAULT
             .with(StateLimit.NAME_BYTES, 12)
+            .with(StateLimit.KEY_BYTES, 16)
             .with(StateLimit.VALUE_BYTES, 2_000)
             .with(StateLimit.KEYS, 5)
             .with(StateLimit.LOCKS, 3)

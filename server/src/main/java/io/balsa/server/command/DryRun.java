@@ -33,7 +33,7 @@ final class DryRun implements KeyImport.Target {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("the key is empty");
         }
-        require("the key", UnicodeText.bytes(key), StateLimit.NAME_BYTES, "bytes");
+        require("the key", UnicodeText.bytes(key), StateLimit.KEY_BYTES, "bytes");
         require("the value", value.length, StateLimit.VALUE_BYTES, "bytes");
         require(
                 "the TTL",

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -41,7 +42,10 @@ import java.util.function.Supplier;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Log LOG = Log.of(HttpConnection.class);
-    private static final int MAX_LINE_BYTES = 4 << 10;
+
+    /** Fits three of the longest keys, with each byte escaped: the bounds of a range, and the end of its last page. */
+    private static final int MAX_LINE_BYTES = 20 << 10;
+
     private static final int MAX_HEADER_BYTES = 8 << 10;
 
     /** Paths whose errors are JSON objects. */
@@ -224,6 +228,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private Optional<Page> refusal(ChannelHandlerContext context, FullHttpRequest request, Target target) {
+        if (request.decoderResult().cause() instanceof TooLongHttpLineException) {
+            return Optional.of(Page.sentence(
+                    400, "the request line has more than " + MAX_LINE_BYTES + " bytes; shorten its keys or names"));
+        }
         if (request.decoderResult().isFailure()) {
             return Optional.of(Page.sentence(400, "this is not a valid HTTP request, or it is too long"));
         }

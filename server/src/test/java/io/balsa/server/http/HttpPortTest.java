@@ -104,7 +104,9 @@ class HttpPortTest {
     @Tag("case-85")
     void bytesThatAreNotHttpEndOnlyTheirConnection() throws IOException {
         assertThat(ask("\u0000\u0001\u00ff more nonsense\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-        assertThat(ask("GET /" + "x".repeat(5_000) + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(ask("GET /" + "x".repeat(21_000) + " HTTP/1.1\r\n\r\n"))
+                .startsWith("HTTP/1.1 400 ")
+                .contains("the request line has more than 20480 bytes");
         assertThat(ask("GET /quick HTTP/1.1\r\nX: " + "x".repeat(9_000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 400 ");
         assertThat(ask("GET /quick HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))

@@ -1,5 +1,6 @@
 package io.balsa.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,6 +168,16 @@ class ReverseProxyIT {
         }
         String largest = "{\"value\":\"" + "x".repeat(1 << 20) + "\"}";
         assertThat(api.send("PUT", "/v1/key?name=large", largest).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aRequestMayNameThreeOfTheLongestKeys() {
+        String stem = URLEncoder.encode("题".repeat(682), UTF_8);
+        assertThat(api.send("PUT", "/v1/key?name=" + stem + "cc", "{\"value\":\"found\"}")
+                        .status())
+                .isEqualTo(200);
+        String page = "/v1/keys?from=" + stem + "aa&after=" + stem + "bb&before=" + stem + "dd";
+        assertThat(api.send("GET", page, "").json().toString()).contains("found");
     }
 
     /** Over plain HTTP, a browser sends only its origin. */

@@ -31,12 +31,19 @@ final class RequestLimits {
     private static final int FIELD_BYTES = 200;
 
     static final List<Limit> ALL = List.of(
-            Limit.of("key or name, in UTF-8", StateLimit.NAME_BYTES)
-                    .java((trial, limit) ->
-                            trial.boundary(limit, "512 bytes", n -> putOf(trial, trial.name("k", n), 1)))
+            Limit.of("name, such as a lock's or a service's, in UTF-8", StateLimit.NAME_BYTES)
+                    .java((trial, limit) -> trial.boundary(
+                            limit, "512 bytes", n -> trial.session().counters().addAsync(trial.name("c", n), 1)))
                     .http((trial, limit) -> trial.boundary(
                             limit,
                             "400 .*512 bytes",
+                            n -> trial.http("GET", "/v1/lock?name=" + trial.name("l", n), ""))),
+            Limit.of("key, in UTF-8", StateLimit.KEY_BYTES)
+                    .java((trial, limit) ->
+                            trial.boundary(limit, "2048 bytes", n -> putOf(trial, trial.name("k", n), 1)))
+                    .http((trial, limit) -> trial.boundary(
+                            limit,
+                            "400 .*2048 bytes",
                             n -> trial.http("PUT", "/v1/key?name=" + trial.name("k", n), value(1)))),
             Limit.of("value", StateLimit.VALUE_BYTES)
                     .java((trial, limit) ->

@@ -31,6 +31,7 @@ class RequestChecksTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final String HALF = "a\ud83d";
     private static final String LONG_NAME = "n".repeat(513);
+    private static final String LONG_KEY = "k".repeat(2049);
 
     private final AtomicInteger sent = new AtomicInteger();
     private final RaftClient client = RaftClient.builder()
@@ -92,7 +93,7 @@ class RequestChecksTest {
                         .commit(),
                 "the transaction was refused: it has 1200",
                 "more than the limit of 1051648 bytes; split it");
-        assertRefused(() -> session.transaction().otherwise(put(LONG_NAME, "v")).commit(), "the key has 513 bytes");
+        assertRefused(() -> session.transaction().otherwise(put(LONG_KEY, "v")).commit(), "the key has 2049 bytes");
         assertRefused(() -> session.transaction().when(lock(LONG_NAME).isFree()).commit(), "the lock's name");
         assertThat(sent).hasValue(1);
     }
@@ -112,8 +113,8 @@ class RequestChecksTest {
 
     @Test
     void otherLargeArgumentsAreRefusedToo() {
-        assertRefused(() -> session.keyValues().put(LONG_NAME, "v"), "the key has 513 bytes", "limit of 512");
-        assertRefused(() -> session.keyValues().get("ü".repeat(257)), "the key has 514 bytes");
+        assertRefused(() -> session.keyValues().put(LONG_KEY, "v"), "the key has 2049 bytes", "limit of 2048");
+        assertRefused(() -> session.keyValues().get("ü".repeat(1025)), "the key has 2050 bytes");
         assertRefused(session.keyValues().deleteAsync("n".repeat(10_000_000)), "the key has 10000000 bytes");
         assertRefused(() -> session.counters().add(LONG_NAME, 1), "the counter's name");
         assertRefused(() -> session.locks().acquire(LockRequest.exclusive(LONG_NAME, TTL)), "the lock's name");

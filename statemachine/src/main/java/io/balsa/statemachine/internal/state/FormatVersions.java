@@ -58,6 +58,9 @@ public final class FormatVersions {
     /** The format of commands that prepare a user, which leaves authentication off. */
     public static final int WITH_PREPARED_USERS = 11;
 
+    /** Once the cluster has used it, keys may be longer than names. */
+    public static final int WITH_LONG_KEYS = 11;
+
     /** The format of snapshots of a cluster that has used {@link #WITH_PREPARED_USERS}. */
     public static final int SNAPSHOT_WITH_PREPARED_USERS = 9;
 
@@ -123,10 +126,14 @@ public final class FormatVersions {
     }
 
     /**
-     * The oldest format that has all fields of this command. Clients write this version into the command: so servers of
-     * older versions accept all commands that they understand.
+     * The oldest format that has all fields of this command, and allows its keys. Clients write this version into the
+     * command: so servers of older versions accept all commands that they understand.
      */
     public static int neededBy(CommandOrBuilder command) {
+        return Math.max(neededByFields(command), LongKeys.areIn(command) ? WITH_LONG_KEYS : FIRST);
+    }
+
+    private static int neededByFields(CommandOrBuilder command) {
         if (command.hasChangeAccess() && command.getChangeAccess().hasPrepareUser()) {
             return WITH_PREPARED_USERS;
         }
@@ -162,7 +169,7 @@ public final class FormatVersions {
      * and the command must have the same effect on all servers.
      */
     public static Command asOfItsFormat(Command command) {
-        if (command.getVersion() >= neededBy(command)) {
+        if (command.getVersion() >= neededByFields(command)) {
             return command;
         }
         if (command.getChangeAccess().hasPrepareUser()) {

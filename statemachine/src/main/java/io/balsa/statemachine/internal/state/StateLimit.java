@@ -13,7 +13,8 @@ public enum StateLimit {
             24 * 60 * 60 * 1000L), // TTL of a session or lock, which stays for this time after its client has died
     LONGEST_LIFETIME_MILLIS(366 * 24 * 60 * 60 * 1000L), // TTL of a value, which is at least 1
     LONGEST_WAIT_MILLIS(24 * 60 * 60 * 1000L), // wait for a lock; a client asks again after it
-    NAME_BYTES(512), // name, key or client name in UTF-8
+    NAME_BYTES(512), // name or client name in UTF-8; also a key, until the cluster has used format 11
+    KEY_BYTES(2048), // key, or prefix of keys, in UTF-8
     VALUE_BYTES(1 << 20), // value of a key; larger values would delay the commands behind them
     INSTANCE_BYTES(64 << 10), // service instance with its metadata
     HOLDER_DATA_BYTES(1 << 10), // text that the holder of a lock shows to others, in UTF-8

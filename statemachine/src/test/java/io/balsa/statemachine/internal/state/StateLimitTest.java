@@ -11,13 +11,14 @@ class StateLimitTest {
     @Test
     void valuesAreThoseOfTheReleasedVersions() {
         assertThat(Arrays.stream(StateLimit.values()).collect(Collectors.toMap(StateLimit::name, StateLimit::value)))
-                .hasSize(50)
+                .hasSize(51)
                 .containsEntry("SHORTEST_TTL_MILLIS", 100L)
                 .containsEntry("ENDED_AT_ONCE", 10_000L)
                 .containsEntry("LONGEST_TTL_MILLIS", 86_400_000L)
                 .containsEntry("LONGEST_WAIT_MILLIS", 86_400_000L)
                 .containsEntry("LONGEST_LIFETIME_MILLIS", 31_622_400_000L)
                 .containsEntry("NAME_BYTES", 512L)
+                .containsEntry("KEY_BYTES", 2048L)
                 .containsEntry("VALUE_BYTES", 1_048_576L)
                 .containsEntry("INSTANCE_BYTES", 65_536L)
                 .containsEntry("HOLDER_DATA_BYTES", 1_024L)

@@ -17,6 +17,8 @@ import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.state.FormatVersions;
+import io.balsa.statemachine.internal.state.LongKeys;
+import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -379,8 +381,15 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         } else if (failure instanceof BusyException && blockage != null) {
             yieldOrFail(blockage);
         } else {
-            fail(Failures.ofCommand(operation.what(), failure));
+            fail(Failures.ofCommand(subjectOf(failure), failure));
         }
+    }
+
+    /** A leader rejects a long key by the format of its command, which tells the caller nothing. */
+    private String subjectOf(RequestException failure) {
+        return failure instanceof MalformedRequestException && LongKeys.areIn(command)
+                ? operation.what() + " with a key of more than " + StateLimit.NAME_BYTES.value() + " bytes"
+                : operation.what();
     }
 
     private boolean isCutOff() {

@@ -179,7 +179,10 @@ public final class KeyPages {
                 .setAtRevision(range.revision());
     }
 
-    /** Ends a range after this key, so that locks of longer keys do not delay it. Empty if there can be no longer ones. */
+    /**
+     * Ends a range after this key, so that locks of longer keys do not delay it. Empty if a server of the last release
+     * would reject that bound as too long.
+     */
     private static String successorOf(String key) {
         return key.getBytes(StandardCharsets.UTF_8).length < StateLimit.NAME_BYTES.value() ? key + '\0' : "";
     }
@@ -197,7 +200,7 @@ public final class KeyPages {
         });
     }
 
-    /** A query for one key of the maximum length has no end; see {@link #successorOf}. */
+    /** A query for one long key has no end; see {@link #successorOf}. */
     private static List<KeyInfo> keysOf(KeyList list, KeyRange range) {
         return list.getKeysList().stream()
                 .filter(key -> range.contains(key.getKey()))

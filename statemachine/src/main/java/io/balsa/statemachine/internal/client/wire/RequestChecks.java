@@ -29,6 +29,7 @@ import java.util.function.Consumer;
  */
 public final class RequestChecks {
     private static final int MAX_SHOWN_CHARS = 200;
+    private static final String LONG_NAME = "shorten it, or use a hash of it";
     private static final String LARGE_DATA = "keep large data elsewhere, and store its address";
 
     private RequestChecks() {}
@@ -114,19 +115,19 @@ public final class RequestChecks {
                 name("the instance's id", command.getDeregisterService().getId());
             }
             case PUT -> {
-                name("the key", command.getPut().getKey());
+                key("the key", command.getPut().getKey());
                 value("the value", command.getPut().getValue());
                 lifetime(command.getPut().getLifetime());
             }
-            case DELETE -> name("the key", command.getDelete().getKey());
+            case DELETE -> key("the key", command.getDelete().getKey());
             case COMPARE_AND_SET -> {
-                name("the key", command.getCompareAndSet().getKey());
+                key("the key", command.getCompareAndSet().getKey());
                 value("the expected value", command.getCompareAndSet().getValue());
                 value("the new value", command.getCompareAndSet().getNewValue());
                 lifetime(command.getCompareAndSet().getLifetime());
             }
             case DELETE_KEYS ->
-                name("the beginning of the keys", command.getDeleteKeys().getPrefix());
+                key("the beginning of the keys", command.getDeleteKeys().getPrefix());
             case UPDATE_COUNTER ->
                 name("the counter's name", command.getUpdateCounter().getName());
             case ARRIVE_AT_BARRIER ->
@@ -156,9 +157,9 @@ public final class RequestChecks {
         long lists = 0;
         long keys = 0;
         for (Condition condition : transact.getConditionsList()) {
-            name("the key", condition.getKey().getKey());
+            key("the key", condition.getKey().getKey());
             value("the expected value", condition.getKey().getValue());
-            name("the beginning of the keys", condition.getKeys().getPrefix());
+            key("the beginning of the keys", condition.getKeys().getPrefix());
             name("the lock's name", condition.getLock().getName());
             name("the counter's name", condition.getCounter().getName());
             name("the service's name", condition.getService().getName());
@@ -197,7 +198,7 @@ public final class RequestChecks {
             case RELEASE_LOCK -> check(command.setReleaseLock(action.getReleaseLock()));
             case REGISTER_SERVICE -> check(command.setRegisterService(action.getRegisterService()));
             case DEREGISTER_SERVICE -> check(command.setDeregisterService(action.getDeregisterService()));
-            case GET_KEY -> name("the key", action.getGetKey().getKey());
+            case GET_KEY -> key("the key", action.getGetKey().getKey());
             case GET_COUNTER ->
                 name("the counter's name", action.getGetCounter().getName());
             case ACTION_NOT_SET -> {}
@@ -207,10 +208,10 @@ public final class RequestChecks {
     private static void check(Query.Builder query) throws InvalidException {
         switch (query.getQueryCase()) {
             case LIST_KEYS -> {
-                name("the beginning of the keys", query.getListKeys().getPrefix());
-                name("the key to go on after", query.getListKeys().getAfterKey());
-                name("the first key", query.getListKeys().getFromKey());
-                name("the key after the last one", query.getListKeys().getBeforeKey());
+                key("the beginning of the keys", query.getListKeys().getPrefix());
+                key("the key to go on after", query.getListKeys().getAfterKey());
+                key("the first key", query.getListKeys().getFromKey());
+                key("the key after the last one", query.getListKeys().getBeforeKey());
             }
             case GET_LOCK -> name("the lock's name", query.getGetLock().getName());
             case WATCH_LOCK -> name("the lock's name", query.getWatchLock().getName());
@@ -220,10 +221,10 @@ public final class RequestChecks {
                 name("the service's name", query.getListServices().getName());
             case WATCH_SERVICES ->
                 name("the service's name", query.getWatchServices().getName());
-            case GET_KEY -> name("the key", query.getGetKey().getKey());
-            case WATCH_KEY -> name("the key", query.getWatchKey().getKey());
+            case GET_KEY -> key("the key", query.getGetKey().getKey());
+            case WATCH_KEY -> key("the key", query.getWatchKey().getKey());
             case WATCH_KEYS ->
-                name("the beginning of the keys", query.getWatchKeys().getPrefix());
+                key("the beginning of the keys", query.getWatchKeys().getPrefix());
             case GET_COUNTER -> name("the counter's name", query.getGetCounter().getName());
             case AWAIT_COUNTER ->
                 name("the counter's name", query.getAwaitCounter().getName());
@@ -276,8 +277,12 @@ public final class RequestChecks {
         }
     }
 
+    private static void key(String what, String key) throws InvalidException {
+        text(what, key, StateLimit.KEY_BYTES.value(), LONG_NAME);
+    }
+
     private static void name(String what, String name) throws InvalidException {
-        text(what, name, StateLimit.NAME_BYTES.value(), "shorten it, or use a hash of it");
+        text(what, name, StateLimit.NAME_BYTES.value(), LONG_NAME);
     }
 
     private static void text(String what, String text, long maxBytes, String wayOut) throws InvalidException {

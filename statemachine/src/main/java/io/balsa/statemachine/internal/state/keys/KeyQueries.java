@@ -16,7 +16,6 @@ import io.balsa.statemachine.internal.state.sessions.EndingValue;
 import io.balsa.statemachine.internal.state.sessions.KeyChange;
 import io.balsa.statemachine.internal.state.sessions.KeyDeletion;
 import io.balsa.statemachine.internal.state.sessions.KeyValue;
-import io.balsa.statemachine.internal.state.tables.Checks;
 import io.balsa.statemachine.internal.state.tables.ForgottenChanges;
 import io.balsa.statemachine.internal.state.tables.Refused;
 import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
@@ -30,7 +29,7 @@ public final class KeyQueries {
     private static final int MAX_LISTED_KEYS = 1000;
 
     private final StateMachineLimits limits;
-    private final Checks checks;
+    private final KeyChecks checks;
     private final ReplicatedClock clock;
     private final KeyValueStore keyValues;
     private final KeyTable table;
@@ -42,7 +41,7 @@ public final class KeyQueries {
             StateMachineLimits limits, ReplicatedClock clock, KeyValueStore keyValues, LongSupplier nowMillis) {
         this.nowMillis = nowMillis;
         this.limits = limits;
-        this.checks = new Checks(limits);
+        this.checks = KeyChecks.ofQueries(limits);
         this.clock = clock;
         this.keyValues = keyValues;
         table = keyValues.table();
@@ -51,7 +50,7 @@ public final class KeyQueries {
 
     /** Must modify nothing, not even lazily: embedded sessions call it on several threads at once. */
     public Answer get(GetKey query) throws Refused {
-        checks.name("the key", query.getKey());
+        checks.key(query.getKey());
         long revision = shownRevision(query.getAtRevision());
         if (!history.reaches(revision)) {
             return compacted();
@@ -79,10 +78,10 @@ public final class KeyQueries {
     }
 
     public Answer list(ListKeys query) throws Refused {
-        checks.nameOrEmpty("the prefix", query.getPrefix());
-        checks.nameOrEmpty("after_key", query.getAfterKey());
-        checks.nameOrEmpty("before_key", query.getBeforeKey());
-        checks.nameOrEmpty("from_key", query.getFromKey());
+        checks.keyOrEmpty("the prefix", query.getPrefix());
+        checks.keyOrEmpty("after_key", query.getAfterKey());
+        checks.keyOrEmpty("before_key", query.getBeforeKey());
+        checks.keyOrEmpty("from_key", query.getFromKey());
         long revision = shownRevision(query.getAtRevision());
         if (!history.reaches(revision)) {
             return compacted();
@@ -212,7 +211,7 @@ public final class KeyQueries {
     }
 
     public Optional<Answer> watch(WatchKeys query) throws Refused {
-        checks.nameOrEmpty("the prefix", query.getPrefix());
+        checks.keyOrEmpty("the prefix", query.getPrefix());
         if (query.getAfterRevision() < 0 || query.getMaxEvents() < 0 || query.getSkipEvents() < 0) {
             throw Refused.invalid("after_revision, max_events or skip_events is too large");
         }

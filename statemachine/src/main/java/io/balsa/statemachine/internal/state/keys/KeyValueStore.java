@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 
 /** Stores values by key, each with the index of the entry that wrote it. Deletes values whose time or session is over. */
 public final class KeyValueStore {
@@ -38,6 +39,7 @@ public final class KeyValueStore {
 
     private final StateMachineLimits limits;
     private final Checks checks;
+    private final KeyChecks keyChecks;
     private final ReplicatedClock clock;
     private final ParkedReads parkedReads;
     private final KeyTable table;
@@ -55,12 +57,19 @@ public final class KeyValueStore {
     /** The number of values that end at a time or with a session. */
     private int endingCount;
 
-    public KeyValueStore(StateMachineLimits limits, ReplicatedClock clock, ParkedReads parkedReads) {
+    public KeyValueStore(
+            StateMachineLimits limits, ReplicatedClock clock, ParkedReads parkedReads, IntSupplier usedFormat) {
         this.limits = limits;
         this.checks = new Checks(limits);
+        this.keyChecks = KeyChecks.ofCommands(limits, usedFormat);
         this.clock = clock;
         this.parkedReads = parkedReads;
         table = new KeyTable(new KeyHistory(limits, clock.index()));
+    }
+
+    /** Checks the keys in commands. */
+    public KeyChecks keyChecks() {
+        return keyChecks;
     }
 
     /** From now on each value counts how often it was written. Present values have version 1. */
@@ -95,7 +104,7 @@ public final class KeyValueStore {
      * @param key valid UTF-8
      */
     public void put(byte[] key, ByteString value) throws Refused {
-        checks.name("the key", key.length);
+        keyChecks.key(key);
         checks.value(value.size());
         writeIfRoom(key, value, Lifetime.getDefaultInstance(), null, table.last(key));
     }
@@ -115,7 +124,7 @@ public final class KeyValueStore {
      * @param session of the command, or null
      */
     public Result compareAndSet(CompareAndSet command, LiveSession session) throws Refused {
-        checks.name("the key", command.getKey());
+        keyChecks.key(command.getKey());
         checks.value(command.getNewValue().size());
         byte[] key = bytesOf(command.getKey());
         KeyChange last = table.last(key);
@@ -144,7 +153,7 @@ public final class KeyValueStore {
 
     /** Deletes the keys with a prefix, or refuses if one entry may not delete that many. */
     public Result deleteKeys(DeleteKeys command) throws Refused {
-        checks.nameOrEmpty("the prefix", command.getPrefix());
+        keyChecks.keyOrEmpty("the prefix", command.getPrefix());
         long most = limits.of(StateLimit.KEYS_DELETED_AT_ONCE);
         boolean isPart = command.getLimit() != 0;
         long limit = isPart ? Math.min(most, Integer.toUnsignedLong(command.getLimit())) : most;
@@ -205,13 +214,13 @@ public final class KeyValueStore {
     }
 
     private byte[] checked(Put command) throws Refused {
-        checks.name("the key", command.getKey());
+        keyChecks.key(command.getKey());
         checks.value(command.getValue().size());
         return bytesOf(command.getKey());
     }
 
     private byte[] checked(Delete command) throws Refused {
-        checks.name("the key", command.getKey());
+        keyChecks.key(command.getKey());
         return bytesOf(command.getKey());
     }
 

@@ -24,27 +24,22 @@ public final class Checks {
         nameOrEmpty(what, value);
     }
 
-    /** Checks a name that must not be empty, by its length in UTF-8. */
-    public void name(String what, int bytes) throws Refused {
-        if (bytes == 0) {
-            throw Refused.invalid(what + " is empty");
-        }
-        if (bytes > limits.of(StateLimit.NAME_BYTES)) {
-            throw tooLong(what);
-        }
-    }
-
     /** Checks a name that may be empty. */
     public void nameOrEmpty(String what, String value) throws Refused {
-        long max = limits.of(StateLimit.NAME_BYTES);
-        boolean surelyFits = value.length() * (long) MAX_UTF8_BYTES_PER_CHAR <= max;
-        if (!surelyFits && (value.length() > max || value.getBytes(StandardCharsets.UTF_8).length > max)) {
-            throw tooLong(what);
+        length(what, value, limits.of(StateLimit.NAME_BYTES));
+    }
+
+    /** Checks the length of a string in UTF-8. */
+    public static void length(String what, String value, long maxBytes) throws Refused {
+        boolean surelyFits = value.length() * (long) MAX_UTF8_BYTES_PER_CHAR <= maxBytes;
+        if (!surelyFits && (value.length() > maxBytes || value.getBytes(StandardCharsets.UTF_8).length > maxBytes)) {
+            throw tooLong(what, maxBytes);
         }
     }
 
-    private Refused tooLong(String what) {
-        return Refused.invalid(what + " has more than " + limits.of(StateLimit.NAME_BYTES) + " bytes");
+    /** The rejection of a string with more bytes than allowed. */
+    public static Refused tooLong(String what, long maxBytes) {
+        return Refused.invalid(what + " has more than " + maxBytes + " bytes");
     }
 
     /** The field is unsigned on the wire: a value that is too large for a {@code long} is negative here. */

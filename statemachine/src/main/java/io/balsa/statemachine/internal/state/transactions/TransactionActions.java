@@ -20,7 +20,6 @@ import io.balsa.statemachine.internal.state.services.ServiceRegistry;
 import io.balsa.statemachine.internal.state.sessions.KeyValue;
 import io.balsa.statemachine.internal.state.sessions.LiveSession;
 import io.balsa.statemachine.internal.state.sessions.Results;
-import io.balsa.statemachine.internal.state.tables.Checks;
 import io.balsa.statemachine.internal.state.tables.CounterKey;
 import io.balsa.statemachine.internal.state.tables.Refused;
 import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
@@ -38,7 +37,6 @@ import java.util.Map;
  */
 final class TransactionActions {
     private final StateMachineLimits limits;
-    private final Checks checks;
     private final ReplicatedClock clock;
     private final KeyValueStore keyValues;
     private final CounterTable counterTable;
@@ -65,7 +63,6 @@ final class TransactionActions {
             LockTable locks,
             ServiceRegistry services) {
         this.limits = limits;
-        this.checks = new Checks(limits);
         this.clock = clock;
         this.keyValues = keyValues;
         this.counterTable = counterTable;
@@ -176,7 +173,7 @@ final class TransactionActions {
         for (Action action : actions) {
             if (action.hasGetKey()) {
                 String key = action.getGetKey().getKey();
-                checks.name("the key", key);
+                keyValues.keyChecks().key(key);
                 if (action.getGetKey().getAtRevision() != 0) {
                     throw Refused.invalid("a transaction reads no earlier revision");
                 }

@@ -90,7 +90,7 @@ final class TransactionConditions {
     }
 
     private boolean holds(KeyCondition condition) throws Refused {
-        checks.name("the key", condition.getKey());
+        keyValues.keyChecks().key(condition.getKey());
         KeyValue present = keyValues.find(condition.getKey());
         return switch (condition.getExpectedCase()) {
             case EXISTS -> condition.getExists() == (present != null);
@@ -107,7 +107,7 @@ final class TransactionConditions {
     }
 
     private boolean holds(KeysCondition condition) throws Refused {
-        checks.nameOrEmpty("the prefix", condition.getPrefix());
+        keyValues.keyChecks().keyOrEmpty("the prefix", condition.getPrefix());
         byte[] prefix = KeyValueStore.bytesOf(condition.getPrefix());
         long count = 0;
         for (KeyValue value : keyValues.table().from(prefix, true)) {

@@ -102,11 +102,11 @@ class KeyQueriesTest {
 
     @Test
     void tooLongNamesAreRefused() {
-        assertThat(replica.keys(ListKeys.newBuilder().setPrefix("x".repeat(513)))
+        assertThat(replica.keys(ListKeys.newBuilder().setPrefix("x".repeat(2049)))
                         .getError()
                         .getCode())
                 .isEqualTo(Error.Code.INVALID);
-        assertThat(replica.keys(ListKeys.newBuilder().setAfterKey("x".repeat(513)))
+        assertThat(replica.keys(ListKeys.newBuilder().setAfterKey("x".repeat(2049)))
                         .getError()
                         .getCode())
                 .isEqualTo(Error.Code.INVALID);

@@ -70,7 +70,10 @@ public record ClusterHealth(
     }
 
     private String margin() {
-        return survives <= 0
+        if (survives < 0) {
+            return "and the cluster has stopped";
+        }
+        return survives == 0
                 ? "and the cluster stops if one more fails"
                 : "and the cluster survives " + survives + " more " + (survives == 1 ? "failure" : "failures");
     }

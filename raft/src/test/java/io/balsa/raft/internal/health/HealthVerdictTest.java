@@ -52,6 +52,15 @@ class HealthVerdictTest {
     }
 
     @Test
+    void aLeaderWithoutAQuorumDoesNotMakeTheClusterWork() {
+        ALL.subList(3, 5).forEach(voter -> findings.add(new Health.Finding(voter, "log", true, "its disk hangs")));
+        assertThat(health().summary(OptionalInt.empty())).endsWith("and the cluster stops if one more fails");
+        findings.add(new Health.Finding(ALL.get(2), "log", true, "its disk hangs"));
+        assertThat(health().summary(OptionalInt.empty()))
+                .isEqualTo("not healthy: n1 leads, 2 of 5 voters work, and the cluster has stopped");
+    }
+
+    @Test
     void aVoterWithAProblemDoesNotWorkAlthoughItRespondsAndLacksFewEntries() {
         findings.add(new Health.Finding(ALL.get(1), "log", true, "its disk hangs"));
         findings.add(new Health.Finding(ALL.get(2), "apply", false, "it is slow"));

@@ -2,9 +2,11 @@ package io.balsa.server.http.api;
 
 import io.balsa.server.http.ApiException;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +24,7 @@ import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.ScannerException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
@@ -57,9 +60,20 @@ final class YamlSyntax {
                     .forEach(syntax::read);
         } catch (MarkedYamlEngineException e) {
             throw syntax.located(e);
+        } catch (ReaderException e) {
+            throw forbiddenCharacter(value, e.getCodePoint());
         } catch (YamlEngineException e) {
             throw invalid(Optional.empty(), e.getMessage());
         }
+    }
+
+    /** The reader looks ahead of the parser and has no line, but it stops at the first such character. */
+    private static ApiException forbiddenCharacter(byte[] value, int codePoint) {
+        String text = new String(value, StandardCharsets.UTF_8);
+        int position = text.indexOf(codePoint);
+        int line =
+                position < 0 ? 0 : (int) text.substring(0, position + 1).lines().count();
+        return invalid(line, String.format(Locale.ROOT, "the character U+%04X is not allowed; remove it", codePoint));
     }
 
     /** An unclosed quote is noticed only at the next quote or at the end, so the error leads to where it began. */
@@ -125,11 +139,15 @@ final class YamlSyntax {
     }
 
     private static ApiException invalid(Optional<Mark> place, String problem) {
-        String line = place.map(mark -> "line " + lineOf(place) + ": ").orElse("");
+        return invalid(lineOf(place), problem);
+    }
+
+    /** @param line 0 if it is unknown */
+    private static ApiException invalid(int line, String problem) {
         return new ApiException(
                 400,
                 "not_yaml",
-                "the value is not valid YAML: " + line + problem,
-                place.isPresent() ? Map.of("line", lineOf(place)) : Map.of());
+                "the value is not valid YAML: " + (line > 0 ? "line " + line + ": " : "") + problem,
+                line > 0 ? Map.of("line", line) : Map.of());
     }
 }

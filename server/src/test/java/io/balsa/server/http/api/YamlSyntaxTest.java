@@ -36,6 +36,10 @@ class YamlSyntaxTest {
                         "line 3: duplicate key 'a'",
                         "a: &x 1\n---\nb: *x",
                         "line 3: the alias has no anchor; put a text that begins with * in quotes",
+                        "a: 1\r\nb: 😀\r\n\033c: 3",
+                        "line 3: the character U+001B is not allowed",
+                        "# comment\n".repeat(5_000) + "a: \0\nb: \0",
+                        "line 5001: the character U+0000",
                         "[".repeat(100_000),
                         "more than 50 levels")
                 .forEach((text, problem) -> assertThatThrownBy(() -> check(text))

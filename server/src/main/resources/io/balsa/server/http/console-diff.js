@@ -3,48 +3,75 @@
 /* exported showDiff */
 'use strict';
 
-// The table of the comparison has a cell for each pair of lines. Beyond this size, the differing range counts as replaced.
-const MAX_DIFF_CELLS = 4_000_000;
+// The search takes memory for the square of its edits, and at worst time for the product of edits and lines.
+const MAX_EDITS = 2000;
+const MAX_STEPS = 100_000_000;
 const MAX_DIFF_LINES = 2000;
 const CONTEXT_LINES = 3;
 
-// All lines of both texts, each with a sign: '-' only before, '+' only after, ' ' in both.
-function diffLines(before, after) {
-  const shorter = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < shorter && before[start] === after[start]) start++;
-  let end = 0;
-  while (end < shorter - start && before.at(-1 - end) === after.at(-1 - end)) end++;
-  const removed = before.slice(start, before.length - end);
-  const added = after.slice(start, after.length - end);
-  const marked = (sign, lines) => lines.map(text => ({sign, text}));
-  const middle = removed.length * added.length <= MAX_DIFF_CELLS
-    ? shortestEdit(removed, added) : [...marked('-', removed), ...marked('+', added)];
-  return [...marked(' ', before.slice(0, start)), ...middle, ...marked(' ', after.slice(after.length - end))];
+// The pairs of positions of a longest common subsequence, by Myers's algorithm; undefined if the lists differ too much.
+function commonPositions(before, after) {
+  const maxEdits = Math.min(MAX_EDITS, MAX_STEPS / (before.length + after.length));
+  // reach[edits][removals] is how far into `before` a path gets with so many edits, of which so many remove a line.
+  const reach = [];
+  const lastEdit = (edits, removals) => {
+    if (edits === 0) return {start: 0};
+    const byAdding = reach[edits - 1][removals] ?? -1;
+    const byRemoving = (reach[edits - 1][removals - 1] ?? -2) + 1;
+    return {start: Math.max(byAdding, byRemoving), isRemoval: byRemoving > byAdding};
+  };
+  const pathTo = (allEdits, allRemovals) => {
+    const pairs = [];
+    for (let edits = allEdits, removals = allRemovals; edits >= 0; edits--) {
+      const {start, isRemoval} = lastEdit(edits, removals);
+      for (let i = reach[edits][removals] - 1; i >= start; i--) pairs.push([i, i + edits - 2 * removals]);
+      if (isRemoval) removals--;
+    }
+    return pairs.reverse();
+  };
+  for (let edits = 0; edits <= maxEdits; edits++) {
+    reach.push(new Int32Array(edits + 1));
+    for (let removals = 0; removals <= edits; removals++) {
+      const shift = edits - 2 * removals;
+      let i = lastEdit(edits, removals).start;
+      while (i < before.length && before[i] === after[i + shift]) i++;
+      reach[edits][removals] = i;
+      if (i >= before.length && i + shift >= after.length) return pathTo(edits, removals);
+    }
+  }
+  return undefined;
 }
 
-// By the longest common subsequence.
-function shortestEdit(before, after) {
-  const width = after.length + 1;
-  const common = new Uint16Array((before.length + 1) * width);
-  for (let i = before.length - 1; i >= 0; i--) {
-    for (let j = after.length - 1; j >= 0; j--) {
-      const cell = i * width + j;
-      common[cell] = before[i] === after[j] ? common[cell + width + 1] + 1 : Math.max(common[cell + width], common[cell + 1]);
-    }
-  }
+// The positions of the lines that the other text has too. Only these need a search, so rewritten lines cost no edits.
+function sharedPositions(lines, others) {
+  const known = new Set(others);
+  return [...lines.keys()].filter(position => known.has(lines[position]));
+}
+
+// The pairs of positions of the equal lines at the start and at the end.
+function commonEnds(before, after) {
+  const shorter = Math.min(before.length, after.length);
+  const pairs = [];
+  while (pairs.length < shorter && before[pairs.length] === after[pairs.length]) pairs.push([pairs.length, pairs.length]);
+  let end = 0;
+  while (end < shorter - pairs.length && before.at(-1 - end) === after.at(-1 - end)) end++;
+  for (; end > 0; end--) pairs.push([before.length - end, after.length - end]);
+  return pairs;
+}
+
+// All lines of both texts, each with a sign: '-' only before, '+' only after, ' ' in both. Unless it is exact, a range counts as replaced.
+function diffLines(before, after) {
+  const [left, right] = [sharedPositions(before, after), sharedPositions(after, before)];
+  const common = commonPositions(left.map(i => before[i]), right.map(j => after[j]))?.map(([i, j]) => [left[i], right[j]]);
   const lines = [];
-  for (let i = 0, j = 0; i < before.length || j < after.length;) {
-    if (before[i] === after[j]) {
-      lines.push({sign: ' ', text: before[i++]});
-      j++;
-    } else if (j === after.length || (i < before.length && common[(i + 1) * width + j] >= common[i * width + j + 1])) {
-      lines.push({sign: '-', text: before[i++]});
-    } else {
-      lines.push({sign: '+', text: after[j++]});
-    }
+  let [i, j] = [0, 0];
+  for (const [nextI, nextJ] of [...common ?? commonEnds(before, after), [before.length, after.length]]) {
+    while (i < nextI) lines.push({sign: '-', text: before[i++]});
+    while (j < nextJ) lines.push({sign: '+', text: after[j++]});
+    if (i < before.length) lines.push({sign: ' ', text: before[i]});
+    [i, j] = [i + 1, j + 1];
   }
-  return lines;
+  return {lines, isExact: common !== undefined};
 }
 
 function diffLine(tag, text, style = '') {
@@ -57,7 +84,7 @@ function diffLine(tag, text, style = '') {
 
 // Fills an element with the changed lines and their context.
 function showDiff(target, before, after) {
-  const lines = diffLines(before.split('\n'), after.split('\n'));
+  const {lines, isExact} = diffLines(before.split('\n'), after.split('\n'));
   const isNearChange = index => lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1).some(line => line.sign !== ' ');
   const shown = [];
   let skipped = 0;
@@ -72,7 +99,12 @@ function showDiff(target, before, after) {
     const {sign, text} = lines[index];
     shown.push(diffLine({'-': 'del', '+': 'ins'}[sign] ?? 'span', `${sign} ${text}`));
   }
-  if (before === after) shown.push(diffLine('span', 'The same value was written again.', 'muted'));
-  else if (index < lines.length) shown.push(diffLine('span', `… lines not shown: ${number(lines.length - index)}`, 'muted'));
-  target.replaceChildren(...shown);
+  const omitted = lines.slice(index).filter(line => line.sign !== ' ').length;
+  // These come first, where a reader sees them without scrolling.
+  const caveats = [
+    before === after && 'The same value was written again.',
+    !isExact && 'Too many lines have moved or changed to match them, so unchanged lines may be shown as replaced.',
+    omitted > 0 && `This is only the start of the changes. Changed lines not shown: ${number(omitted)}. Download the revisions to compare them.`,
+  ].filter(Boolean).map(text => diffLine('strong', text));
+  target.replaceChildren(...caveats, ...shown);
 }

@@ -2,7 +2,7 @@
 'use strict';
 
 const BROWSER = [
-  'AbortController', 'AbortSignal', 'Blob', 'Event', 'IntersectionObserver', 'TextEncoder', 'URL', 'URLSearchParams', 'addEventListener', 'atob',
+  'AbortController', 'AbortSignal', 'Blob', 'Event', 'ResizeObserver', 'TextEncoder', 'URL', 'URLSearchParams', 'addEventListener', 'atob',
   'btoa', 'clearTimeout', 'confirm', 'document', 'fetch', 'history', 'location', 'setInterval', 'setTimeout',
 ];
 

@@ -43,8 +43,10 @@ public final class Monitoring implements AutoCloseable {
             "console-editor.js",
             "console-keys.js",
             "console-lists.js",
+            "console-parts.js",
             "console-user.js",
-            "console-value.js");
+            "console-value.js",
+            "console-views.js");
 
     private final Probes probes = new Probes();
     private final HostNames hostNames = new HostNames();

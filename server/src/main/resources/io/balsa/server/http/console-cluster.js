@@ -1,5 +1,6 @@
-// The cluster as the node of this page knows it: the banner, the header, the members and the leaders.
-/* global NO_RESPONSE, Part, REFRESH_MILLIS, STALE_MILLIS, Source, duration, element, printable, readUser, request, sentence, show, user */
+// The cluster as the node of this page knows it: the banner, its health, the members and the leaders.
+/* global NO_RESPONSE, Part, Poller, REFRESH_MILLIS, SLOW_MILLIS, Source, TIMEOUT_MILLIS, duration, element, printable, readUser, request,
+   sentence, show, showCount, user */
 'use strict';
 
 const SILENT_MILLIS = 2000;
@@ -13,8 +14,8 @@ const cluster = {
   hasLeader: false,
   // Whether the node takes no part in the cluster, for example because it was removed.
   isExcluded: false,
-  // The latest time at which the node can have had a leader.
-  lastLed: undefined,
+  // The latest time at which the node can have had a leader. Until it says so, nothing is confirmed since the page has loaded.
+  lastLed: Date.now(),
   name: '',
   // Why nothing can be confirmed, as {title, text}; undefined while all is well.
   outage: undefined,
@@ -23,33 +24,47 @@ const cluster = {
 let clusterTimer;
 let clusterRequest;
 
-// Reads the status, wherever the page is scrolled to. The parts depend on it.
+// Reads the status, in every view. The parts depend on it.
 async function watchCluster() {
   clearTimeout(clusterTimer);
   clusterRequest?.abort();
   clusterRequest = undefined;
   if (document.hidden || user.mustSignIn) return;
   const controller = clusterRequest = new AbortController();
-  const timeout = setTimeout(() => controller.abort(), STALE_MILLIS - REFRESH_MILLIS);
-  const read = path => request(path, {signal: controller.signal});
-  const found = await readStatus(read).catch(failure => ({failure}));
+  const isCurrent = () => controller === clusterRequest && !user.mustSignIn;
+  let isLate = false;
+  // A late response is still awaited, since it tells how old the node's data is.
+  const deadline = setTimeout(() => {
+    isLate = true;
+    if (isCurrent() && (cluster.responds || !cluster.wasAsked)) changeCluster(() => noteFailure({}));
+  }, SLOW_MILLIS);
+  const timeout = setTimeout(() => controller.abort(), TIMEOUT_MILLIS);
+  const found = await readStatus(path => request(path, {signal: controller.signal})).catch(failure => ({failure}));
+  clearTimeout(deadline);
   clearTimeout(timeout);
-  if (controller !== clusterRequest || user.mustSignIn) return;
-  const before = {...cluster};
-  if (found.failure) noteFailure(found.failure);
-  else noteStatus(found.status, found.isCutOff);
-  cluster.wasAsked = true;
-  if (['wasAsked', 'responds', 'hasLeader'].some(fact => cluster[fact] !== before[fact])) for (const part of Part.all) part.refresh();
-  showBanner();
+  if (!isCurrent()) return;
+  changeCluster(() => found.failure ? noteFailure(found.failure) : noteStatus(found, isLate));
   clusterTimer = setTimeout(watchCluster, REFRESH_MILLIS);
+}
+
+function refreshAll() {
+  for (const poller of Poller.all) poller.refresh();
+}
+
+function changeCluster(change) {
+  const before = {...cluster};
+  change();
+  cluster.wasAsked = true;
+  if (['wasAsked', 'responds', 'hasLeader'].some(fact => cluster[fact] !== before[fact])) refreshAll();
+  showBanner();
 }
 
 async function readStatus(read) {
   const status = await read('/v1/status');
-  // Unlike the status, this may be rejected under load. The rights then stay as they were.
-  await readUser(read).catch(() => undefined);
   // A learner can't tell a lost quorum from its own isolation.
   const isCutOff = !status.leader && (await read('/v1/members')).members.some(({id, role}) => id === status.id && role === 'learner');
+  // Unlike the status, this may be rejected under load. The rights then stay as they were.
+  await readUser(read).catch(() => undefined);
   return {status, isCutOff};
 }
 
@@ -58,19 +73,21 @@ function noteFailure(failure) {
   Object.assign(cluster, {responds: false, hasLeader: false, outage: {title: failure.status ? 'Unavailable' : 'No response', text}});
 }
 
-function noteStatus(status, isCutOff) {
+// A late status confirms nothing, so the page stays gray instead of changing its color with each response.
+function noteStatus({status, isCutOff}, isLate) {
   const hasLeader = Boolean(status.leader);
   const time = duration(status.leaderUnchangedMillis);
   const consequence = status.excluded ? sentence(status.excluded)
     : isCutOff ? 'It does not vote, so the cluster may still work: open the console of a voter.'
       : 'Nothing is lost, but it takes no writes and grants no locks.';
   Object.assign(cluster, {
-    responds: true,
-    hasLeader,
+    responds: !isLate,
+    hasLeader: hasLeader && !isLate,
     isExcluded: Boolean(status.excluded),
     lastLed: Date.now() - (hasLeader ? 0 : status.leaderUnchangedMillis),
     name: status.cluster,
-    outage: hasLeader ? undefined : {title: 'No leader', text: `Node ${status.id} has no leader. ${consequence}`},
+    outage: !hasLeader ? {title: 'No leader', text: `Node ${status.id} has no leader. ${consequence}`}
+      : isLate ? {title: 'Slow', text: `Node ${status.id} responds slowly; the console of another node may work.`} : undefined,
   });
   const state = status.stateBytes === undefined
     ? '' : ` The state takes ${megabytes(status.stateBytes)} of ${megabytes(status.maxStateBytes)} MB.`;
@@ -83,7 +100,7 @@ function noteStatus(status, isCutOff) {
 // The banner and the title have the cause, and each part has its age. The banner's text stays the same, so a screen reader reads it once.
 function showBanner() {
   if (user.mustSignIn) return;
-  const trouble = Part.all.map(part => part.mark()).find(Boolean);
+  const trouble = Poller.all.map(part => part.mark()).find(Boolean);
   const outage = cluster.outage ?? (trouble && {title: 'Not current', text: trouble});
   show(element('banner'), outage ? `${printable(outage.text)} What is gray may be out of date.` : '');
   const title = outage?.title ?? (element('health').className === 'bad' ? 'Not healthy' : '');
@@ -96,17 +113,32 @@ document.addEventListener('DOMContentLoaded', () => {
   document.addEventListener('visibilitychange', () => {
     showBanner();
     watchCluster();
-    for (const part of Part.all) part.refresh();
+    refreshAll();
   });
 });
 
+// The navigation and the title of every view show the health too.
+class HealthPart extends Part {
+  get isWanted() {
+    return true;
+  }
+
+  mark() {
+    element('to-overview').classList.toggle('stale', this.staleMillis !== undefined);
+    return super.mark();
+  }
+}
+
 // The headline says what `balsa health` says.
-new Part('cluster', Source.NODE, async read => {
+new HealthPart('cluster', Source.NODE, async read => {
   const {healthy, summary, problems, warnings} = await read('/v1/health?report=true');
   show(element('health'), printable(sentence(summary)));
   element('health').className = healthy ? 'good' : 'bad';
   show(element('health-details'), [...problems, ...warnings].map(sentence).map(printable).join(' '));
-}).isAlwaysRead = true;
+  // The lack of a leader is not among the problems.
+  const count = Math.max(problems.length, healthy ? 0 : 1) + warnings.length;
+  showCount('overview', {text: count > 0 ? String(count) : '', meaning: `Problems and warnings: ${count}`, isAlarming: !healthy});
+});
 
 function megabytes(bytes) {
   return (bytes / 1e6).toLocaleString('en', {maximumFractionDigits: 1});

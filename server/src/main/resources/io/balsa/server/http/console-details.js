@@ -1,9 +1,9 @@
 // The panels that show one lock, instance, partition group or saga of a list.
-/* global Part, Source, duration, element, healthOf, link, number, pathOf, printable, shortened, show, weightOf */
+/* global Part, Source, addressOf, duration, element, healthOf, link, number, pathOf, printable, shortened, show, weightOf */
 /* exported groupPanel, instancePanel, lockPanel, sagaPanel */
 'use strict';
 
-// A part that is hidden until the reader opens an item. Closing it returns the focus to the button that opened it.
+// A part above a list, which is hidden until the reader opens an item. Closing it returns the focus to the button that opened it.
 class Panel extends Part {
   #id;
   #opener;
@@ -15,12 +15,12 @@ class Panel extends Part {
     super(id, source, async (read, panel) => panel.names.length > 0 && load(read, panel));
     this.#id = id;
     element(`${id}-close`).addEventListener('click', () => {
-      if (this.#close()) (this.#opener?.isConnected ? this.#opener : element(`${listId}-prefix`)).focus();
+      if (this.close()) (this.#opener?.isConnected ? this.#opener : element(`${listId}-prefix`)).focus();
     });
     link.follow(() => {
       const names = link.get(id);
       if (JSON.stringify(names) === JSON.stringify(this.names)) return;
-      if (!(names.length > 0 ? this.open(names) : this.#close())) link.set(id, this.names);
+      if (!(names.length > 0 ? this.open(names) : this.close())) link.set(id, this.names);
     });
   }
 
@@ -32,6 +32,7 @@ class Panel extends Part {
   // Returns false if the reader wants to keep the open item.
   open(names, opener) {
     if (!this.mayLeave()) return false;
+    if (opener && names.length > 0) link.remember();
     this.#opener = opener;
     this.setNames(names);
     this.reset();
@@ -49,10 +50,11 @@ class Panel extends Part {
   setNames(names) {
     this.names = names;
     link.set(this.#id, names);
-    show(element(`${this.#id}-name`), printable(names.join('/')) || '(new)');
+    show(element(`${this.#id}-name`), names.map(printable).join('/') || '(new)');
   }
 
-  #close() {
+  // Returns false if the reader wants to keep the open item.
+  close() {
     if (!this.mayLeave()) return false;
     element(this.#id).hidden = true;
     this.setNames([]);
@@ -98,7 +100,7 @@ const instancePanel = new Panel('instance', 'services', Source.REPLICA, async (r
   const {services: [instance]} = await read(pathOf('/v1/services', {name, id, consistency: 'local'}));
   panel.note(instance ? '' : 'The instance is no longer registered.');
   panel.fill(!instance ? [] : properties([
-    ['Address', `${instance.address}:${instance.port}`],
+    ['Address', addressOf(instance)],
     ['Version', instance.version],
     ['Health', healthOf(instance)],
     ['Weight', weightOf(instance) || '0: load balancers send it no calls'],

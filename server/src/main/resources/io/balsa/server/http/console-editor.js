@@ -1,5 +1,5 @@
 // The editor of a key. Each write is a compare-and-set. Save never overrides a warning: only the button within the warning does.
-/* global TIMEOUT_MILLIS, element, keyList, keyPanel, printable, request, show, showButtons */
+/* global DELIMITER, TIMEOUT_MILLIS, abridged, element, keyList, keyPanel, printable, request, show, showButtons, showCount, showWritten */
 /* exported newKey */
 'use strict';
 
@@ -7,12 +7,14 @@
 // - base: the revision that was current when the editor opened; undefined for a new key
 // - revision: the one that the write expects; undefined if it expects no key
 // - text and newline, or isDelete
-// - acceptedText and acceptedName: what the reader wants to store despite a warning
+// - proposedName: what the editor has filled in for a new key
+// - acceptedText, acceptedName and acceptsEmpty: what the reader wants to store despite a warning
 // - unresolved: the writes that have had no response, and so may have been applied
 function setDraft(key, draft) {
   key.draft = draft && {revision: draft.base?.revision, unresolved: [], ...draft};
   element('key-text').hidden = Boolean(draft?.isDelete);
   element('key-text').value = draft?.text ?? '';
+  element('key-new-name').value = draft?.proposedName ?? '';
   show(element('key-save'), draft?.isDelete ? 'Delete this key' : 'Save');
   showEditor(key);
   showStatus('');
@@ -24,6 +26,12 @@ function showEditor(key) {
   element('key-new').hidden = element('key-new-name').disabled = key.name !== undefined;
   element('key-new-name').readOnly = element('key-save').disabled = Boolean(key.draft?.isInFlight);
   showButtons(key);
+  showUnsaved();
+}
+
+// A draft stays while the reader is in another view.
+function showUnsaved() {
+  showCount('keys', {text: hasUnsavedText() ? 'unsaved' : '', meaning: 'The editor has unsaved text.'});
 }
 
 function showStatus(text) {
@@ -56,8 +64,7 @@ function mayLeaveDraft() {
 
 function newKey(prefix, opener) {
   if (!keyPanel.open([], opener)) return;
-  setDraft(keyPanel.item, {text: '', newline: '\n'});
-  element('key-new-name').value = prefix;
+  setDraft(keyPanel.item, {text: '', newline: '\n', proposedName: prefix});
   element('key-new-name').focus();
 }
 
@@ -122,8 +129,10 @@ function showFailure(key, sent, failure) {
   } else if (failure.code === 'not_yaml') {
     if (failure.line && sent.text === element('key-text').value) goToLine(failure.line);
     showProblem(`${nothing}: ${failure.message}.`, {label: 'Store invalid YAML', accept: () => Object.assign(draft, {acceptedText: sent.text})});
+  } else if (failure.status === 401) {
+    showProblem(`${nothing}, since you had to sign in first. You can repeat it now.`);
   } else if (failure.code !== 'mismatch') {
-    showProblem(`${nothing}: ${failure.message}`);
+    showProblem(`${nothing}: ${printable(failure.message)}`);
   } else if (key.name === undefined) {
     showProblem(`${nothing}: this key already exists.`);
   } else if (draft.isDelete) {
@@ -137,7 +146,7 @@ function showFailure(key, sent, failure) {
 function showConflict(draft, nothing, revision) {
   const accept = () => Object.assign(draft, {revision});
   if (revision !== undefined) {
-    showProblem(`${nothing}: the key was changed meanwhile. Revision ${revision} and all changes since you began are shown below.`
+    showProblem(`${nothing}: the key was changed meanwhile. Revision ${revision} is shown below, with the changes since you began.`
       + ' Your text is still here: merge them into it first.', {label: `Overwrite revision ${revision}`, accept});
   } else if (draft.base?.remainingMillis !== undefined) {
     showProblem(`${nothing}: the key has expired or was deleted. If you create it again, it will never expire.`,
@@ -151,16 +160,35 @@ function showSuccess(key, sent, revision) {
   const {isDelete} = key.draft;
   key.name = sent.name;
   keyPanel.setNames([sent.name]);
+  const {remainingMillis, readAt} = key.draft.revision === undefined ? {} : key.current ?? key.draft.base;
+  const written = {revision, value: sent.value, remainingMillis, readAt};
+  showWritten(key, isDelete ? undefined : written);
   if (sent.text === element('key-text').value) {
     setDraft(key, undefined);
     element('key-title').focus();
     showStatus(isDelete ? 'The key is deleted.' : `The value is stored, as revision ${revision}.`);
     return;
   }
-  const kept = key.draft.revision === undefined ? {} : key.current;
-  Object.assign(key.draft, {base: {...kept, revision, value: sent.value}, revision, text: sent.text, unresolved: []});
+  Object.assign(key.draft, {base: written, revision, text: sent.text, unresolved: []});
   showEditor(key);
   showStatus(`The value is stored, as revision ${revision}. What you have typed since is not saved yet.`);
+}
+
+// What is probably a slip in a new key, as the arguments of showProblem; undefined if there is none.
+function questionAbout({name, text}, draft) {
+  const ask = (question, label, consent) => [`Nothing was saved: ${question}`, {label, accept: () => Object.assign(draft, consent)}];
+  if (name !== draft.acceptedName) {
+    if (name !== name.trim()) {
+      return ask(`the name begins or ends with white space, so it is another key than "${abridged(printable(name.trim()))}".`,
+        'Keep the white space', {acceptedName: name});
+    }
+    if (name.endsWith(DELIMITER) || name === draft.proposedName) {
+      const kind = name.endsWith(DELIMITER) ? 'that of a folder' : 'only the prefix of the list';
+      return ask(`the name is ${kind}. Should the key be named "${abridged(printable(name))}"?`, 'Keep this name', {acceptedName: name});
+    }
+  }
+  return text === '' && !draft.acceptsEmpty ? ask('you have typed no value. Should it be empty?', 'Store an empty value', {acceptsEmpty: true})
+    : undefined;
 }
 
 async function save() {
@@ -170,9 +198,9 @@ async function save() {
   const name = key.name ?? element('key-new-name').value;
   const text = element('key-text').value;
   const sent = {name, text, value: text.replaceAll('\n', draft.newline)};
-  if (key.name === undefined && name !== name.trim() && name !== draft.acceptedName) {
-    showProblem(`Nothing was saved: the name begins or ends with white space, so it is another key than "${printable(name.trim())}".`,
-      {label: 'Keep the white space', accept: () => Object.assign(draft, {acceptedName: name})});
+  const question = key.name === undefined && questionAbout(sent, draft);
+  if (question) {
+    showProblem(...question);
     return;
   }
   draft.isInFlight = true;
@@ -223,6 +251,15 @@ element('key-cancel').addEventListener('click', () => {
   setDraft(keyPanel.item, undefined);
   if (keyPanel.item.name === undefined) element('key-close').click();
   else element('key-title').focus();
+});
+
+element('key-text').addEventListener('input', showUnsaved);
+
+// The editor has no box while it is closed or in another view.
+document.addEventListener('signin', () => {
+  if (!element('key-editor').offsetParent) return;
+  element(keyPanel.item.draft.isDelete ? 'key-cancel' : 'key-text').focus();
+  element('key-editor').scrollIntoView({block: 'nearest'});
 });
 
 addEventListener('beforeunload', event => {

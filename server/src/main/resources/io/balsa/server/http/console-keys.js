@@ -1,5 +1,5 @@
 // The list of keys, as folders.
-/* global CONTROL_CHARACTERS, List, SAGA_PREFIX, Source, element, keyPanel, newKey, pathOf, prefixesFor, printable */
+/* global CONTROL_CHARACTERS, List, SAGA_PREFIX, Source, abridged, element, keyPanel, newKey, pathOf, prefixesFor, printable */
 /* exported mayWrite */
 'use strict';
 
@@ -33,10 +33,12 @@ function previewOf(key) {
   return {text: lines.slice(0, PREVIEW_LINES).join('\n') + (key.truncated || lines.length > PREVIEW_LINES ? '…' : ''), style: 'value'};
 }
 
-// Shows the path to the folder of a prefix, and returns the rows of its folders and keys.
+function folderOf(prefix) {
+  return prefix.slice(0, prefix.lastIndexOf(DELIMITER) + 1);
+}
+
 function folderRows(prefix, folders, keys) {
-  const folder = prefix.slice(0, prefix.lastIndexOf(DELIMITER) + 1);
-  showPath(folder);
+  const folder = folderOf(prefix);
   const relative = name => name.slice(folder.length) || name;
   return [
     ...folders.map(name => ({
@@ -57,6 +59,7 @@ const keyList = new List('keys', Source.REPLICA, {
   what: 'keys',
   none: 'There are no keys.',
   readable: () => prefixesFor('read', 'write'),
+  onFilter: ({prefix}) => showPath(folderOf(prefix)),
   // A user who may not list a prefix sees the prefixes below it that they may read.
   outside({prefix}) {
     const rows = folderRows(prefix, prefixesFor('read', 'write').filter(other => other.startsWith(prefix)), []);
@@ -82,7 +85,7 @@ function showPath(folder) {
   path.replaceChildren(...['All keys', ...names].map((name, depth) => {
     const button = document.createElement('button');
     button.type = 'button';
-    button.textContent = printable(name);
+    button.textContent = abridged(printable(name));
     button.addEventListener('click', () => keyList.showPrefix(names.slice(0, depth).join('')));
     return button;
   }));

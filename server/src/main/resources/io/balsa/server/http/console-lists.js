@@ -1,6 +1,6 @@
 // The lists of locks, services, partition groups and sagas, and what they share with that of keys: filters and pages.
-/* global Part, Source, TYPING_MILLIS, duration, element, groupPanel, instancePanel, link, lockPanel, number, pathOf, prefixesFor, printable,
-   sagaPanel, shortened */
+/* global Count, Part, Source, TYPING_MILLIS, duration, element, groupPanel, instancePanel, link, lockPanel, number, pathOf, prefixesFor,
+   printable, sagaPanel, sentence, shortened */
 /* exported SAGA_PREFIX */
 'use strict';
 
@@ -9,36 +9,34 @@ const PAGE_ROWS = 100;
 const SAGA_PREFIX = 'saga/';
 const GROUP_PREFIX = 'partition/';
 
-// A part that shows one page of what matches its filter. It is hidden from a user who may see none of it.
+// A part that shows one page of what matches its filter. The navigation offers it only to a user who may see some of it.
 class List extends Part {
   #id;
   #options;
-  // The parameter "after" of each page up to the current one.
-  #starts = [''];
+  // What the link asks for, as {prefix, isUrgent, after, page}. The rows on the page always belong to it.
+  #filter;
+  // The parameter "after" of the pages that the reader has seen with this filter, by their numbers.
+  #starts = new Map();
   #nextStart;
 
   // `readable` returns the prefixes that the user may list. `load` gets the filter, and returns {rows, last, note}, with `last` if a page
-  // follows. `none` says that nothing exists, and `what` and `urgent` name the rows, and those that need attention.
+  // follows. `none` says that nothing exists, and `what` and `urgent` name the rows, and those that need attention. Those are a fault,
+  // unless `isUrgentNormal`. `onFilter` gets each new filter.
   constructor(id, source, options) {
     super(id, source, (read, list) => list.#loadPage(read));
     this.#id = id;
     this.#options = options;
+    const count = options.urgent && new Count(id, source, read => this.#countUrgent(read));
     this.#control('prefix').form.addEventListener('submit', event => event.preventDefault());
-    this.#control('prefix').form.addEventListener('input', () => this.#filter(TYPING_MILLIS));
-    this.#control('next').addEventListener('click', () => {
-      if (this.#nextStart !== this.#starts.at(-1)) this.#turnTo([...this.#starts, this.#nextStart]);
-    });
-    this.#control('previous').addEventListener('click', () => this.#turnTo(this.#starts.length > 1 ? this.#starts.slice(0, -1) : ['']));
+    this.#control('prefix').form.addEventListener('input', () => this.#applyForm(TYPING_MILLIS));
+    this.#control('next').addEventListener('click', () => this.#turnTo(this.#filter.page + 1, this.#nextStart));
+    this.#control('previous').addEventListener('click', () => this.#turnTo(this.#filter.page - 1, this.#starts.get(this.#filter.page - 1)));
     document.addEventListener('rightschange', () => {
-      element(id).hidden = options.readable().length === 0;
+      element(`to-${id}`).hidden = options.readable().length === 0;
       this.refresh();
+      count?.refresh();
     });
-    link.follow(() => {
-      this.#control('prefix').value = link.get(id)[0] ?? '';
-      if (options.urgent) this.#control('urgent').checked = link.get(`${id}.only`).length > 0;
-      this.#starts = [''];
-      this.refresh();
-    });
+    link.follow(() => this.#followLink(0));
   }
 
   #control(name) {
@@ -46,42 +44,81 @@ class List extends Part {
   }
 
   showPrefix(prefix) {
+    link.remember();
     this.#control('prefix').value = prefix;
     this.#control('title').focus();
-    this.#filter(0);
+    this.#applyForm(0);
   }
 
-  #filter(delayMillis) {
+  #applyForm(delayMillis) {
     link.set(this.#id, [this.#control('prefix').value].filter(Boolean));
     link.set(`${this.#id}.only`, this.#control('urgent')?.checked ? ['attention'] : []);
-    this.#starts = [''];
-    this.#control('next').hidden = this.#control('previous').hidden = true;
-    this.refreshIn(delayMillis);
+    this.#setPage(1, undefined, delayMillis);
   }
 
-  #turnTo(starts) {
-    this.#starts = starts;
-    // The button that had the focus may go.
+  #turnTo(page, after) {
+    link.remember();
+    // The button that had the focus goes.
     this.#control('title').focus();
-    this.refresh();
+    this.#setPage(page, after, 0);
+  }
+
+  // Without `after`, it is the first page.
+  #setPage(page, after, delayMillis) {
+    link.set(`${this.#id}.page`, after ? [String(page)] : []);
+    link.set(`${this.#id}.after`, after ? [after] : []);
+    this.#followLink(delayMillis);
+  }
+
+  #followLink(delayMillis) {
+    const [prefix, only, page, after] = ['', '.only', '.page', '.after'].map(name => link.get(this.#id + name)[0] ?? '');
+    const isUrgent = Boolean(only && this.#options.urgent);
+    const filter = {prefix, isUrgent, after, page: after ? Math.max(2, Number.parseInt(page) || 0) : 1};
+    if (JSON.stringify(filter) === JSON.stringify(this.#filter)) return;
+    if (prefix !== this.#filter?.prefix || isUrgent !== this.#filter.isUrgent) this.#starts = new Map([[1, '']]);
+    this.#filter = filter;
+    this.#starts.set(filter.page, after);
+    if (this.#control('prefix').value !== prefix) this.#control('prefix').value = prefix;
+    if (this.#options.urgent) this.#control('urgent').checked = isUrgent;
+    this.#options.onFilter?.(filter);
+    this.clear();
+    this.refreshIn(delayMillis);
   }
 
   clear() {
     super.clear();
-    this.#control('next').hidden = this.#control('previous').hidden = true;
+    // Somebody who has come by a link has not seen the page before.
+    this.#control('previous').textContent = this.#starts.has(this.#filter.page - 1) ? 'Previous page' : 'First page';
+    this.#control('previous').hidden = this.#filter.page === 1;
+    this.#control('next').hidden = true;
   }
 
   async #loadPage(read) {
     const {readable, load, outside} = this.#options;
-    const filter = {prefix: this.#control('prefix').value, isUrgent: this.#control('urgent')?.checked, after: this.#starts.at(-1)};
+    const filter = this.#filter;
     const {rows, last, note} = readable().some(prefix => filter.prefix.startsWith(prefix)) ? await load(read, filter)
-      : outside?.(filter) ?? {rows: [], note: `You may see only names that begin with ${printable(readable().join(' or '))}. Type that above.`};
+      : outside?.(filter) ?? {rows: [], note: this.#whyForbidden()};
     this.fill(rows);
     this.#nextStart = last;
     this.#control('next').hidden = last === undefined;
-    this.#control('previous').hidden = filter.after === '';
-    const page = last === undefined && filter.after === '' ? '' : `Page ${this.#starts.length}.`;
+    const page = last === undefined && filter.page === 1 ? '' : `Page ${filter.page}.`;
     this.note([page, note ?? (rows.length === 0 && this.#whyEmpty(filter))].filter(Boolean).join(' '));
+  }
+
+  // Reads only what needs attention, and at most one page of it for each prefix that the user may list.
+  async #countUrgent(read) {
+    const {readable, load, urgent, isUrgentNormal} = this.#options;
+    const prefixes = readable().filter((prefix, _, all) => !all.some(other => other !== prefix && prefix.startsWith(other)));
+    const pages = await Promise.all(prefixes.map(prefix => load(read, {prefix, isUrgent: true, after: ''})));
+    const count = pages.flatMap(page => page.rows).length;
+    const text = pages.some(page => page.last !== undefined) ? `${count}+` : count > 0 ? String(count) : '';
+    return {text, meaning: sentence(`${urgent}: ${text}`), isAlarming: !isUrgentNormal};
+  }
+
+  #whyForbidden() {
+    const {readable, what} = this.#options;
+    return readable().length === 0 ? `You have no permission to see ${what}.`
+      : `You may see only names that begin with ${readable().map(printable).join(' or ')}. Type that above.`;
   }
 
   #whyEmpty({prefix, isUrgent, after}) {
@@ -99,6 +136,7 @@ function readableBelow(root) {
 new List('locks', Source.LEADER, {
   what: 'locks',
   urgent: 'locks with waiters',
+  isUrgentNormal: true,
   none: 'No lock is held.',
   readable: () => prefixesFor('read', 'lock'),
   async load(read, {prefix, isUrgent, after}) {
@@ -122,6 +160,11 @@ function weightOf({metadata: {weight}}) {
   return /^\+?\d+$/.test(weight) && Number(weight) <= 65_535 ? Number(weight) : 1;
 }
 
+function addressOf({address, port}) {
+  if (!port) return address;
+  return `${address.includes(':') && !address.startsWith('[') ? `[${address}]` : address}:${port}`;
+}
+
 function healthOf({status, checkFailure}) {
   const why = checkFailure === undefined ? 'it says so itself' : `its check fails${checkFailure && `: ${checkFailure}`}`;
   return {text: status === 'unhealthy' ? `${status}, ${why}` : status, style: {healthy: 'good', unhealthy: 'bad'}[status]};
@@ -141,7 +184,7 @@ new List('services', Source.REPLICA, {
       key: JSON.stringify([service.name, service.id]),
       cells: [
         service.name, {text: service.id, action: event => instancePanel.open([service.name, service.id], event.target)},
-        `${service.address}:${service.port}`, service.version, weightOf(service), healthOf(service),
+        addressOf(service), service.version, weightOf(service), healthOf(service),
       ],
     }));
     return {rows, last, note: maySearch || rows.length > 0 ? undefined : 'Nothing matches. With your rights, type the whole name of a service.'};

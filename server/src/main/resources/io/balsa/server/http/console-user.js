@@ -1,5 +1,5 @@
 // Who is signed in. The credentials are only in this page's memory, so a reload signs out.
-/* global NO_RESPONSE, Part, TIMEOUT_MILLIS, element, printable, request, sentence, show, watchCluster */
+/* global NO_RESPONSE, Poller, TIMEOUT_MILLIS, element, focusView, printable, refreshAll, request, sentence, show, watchCluster */
 /* exported askToSignIn, prefixesFor, readUser */
 'use strict';
 
@@ -14,6 +14,9 @@ const user = {
   mustSignIn: false,
 };
 
+// How far the page was scrolled when the form took its place.
+let scrollBeforeSignIn = 0;
+
 // The prefixes of the names for which the user has one of these rights. While they are not known, the cluster decides.
 function prefixesFor(...wanted) {
   const prefixes = user.rights?.filter(({right}) => right === 'administer' || wanted.includes(right)).map(({prefix}) => prefix);
@@ -22,7 +25,10 @@ function prefixesFor(...wanted) {
 
 function setUser({name, rights}) {
   if (name === user.name && JSON.stringify(rights) === JSON.stringify(user.rights)) return;
-  if (user.name !== undefined && name !== user.name) for (const part of Part.all) part.clear();
+  if (user.name !== undefined && name !== user.name) {
+    for (const poller of Poller.all) poller.clear();
+    document.dispatchEvent(new Event('userchange'));
+  }
   Object.assign(user, {name, rights});
   show(element('user-name'), printable(name));
   element('user').hidden = name === '';
@@ -42,12 +48,19 @@ function showSignIn(mustSignIn) {
   element('sign-out').hidden = user.authorization === undefined;
 }
 
+// The node does not tell a stranger why it rejects credentials, but this page knows that they were valid.
+function whySignedOut(refusal) {
+  if (user.authorization === undefined) return sentence(refusal.message);
+  return user.authorization.startsWith('Basic ') ? 'The password has changed, or the user was removed.' : 'The token has expired, or was removed.';
+}
+
 function askToSignIn(refusal) {
   if (user.mustSignIn) return;
+  scrollBeforeSignIn = document.documentElement.scrollTop;
   showSignIn(true);
   document.title = 'Sign in – Balsa';
-  show(element('sign-in-reason'), sentence(refusal.message));
-  show(element('sign-in-problem'), user.name === undefined ? '' : 'Sign in again. Unsaved text is kept.');
+  show(element('sign-in-reason'), whySignedOut(refusal));
+  show(element('sign-in-problem'), user.name ? `Sign in again. Unsaved text is kept only for ${printable(user.name)}.` : '');
   // Not an input, since the reader may be in the middle of typing a value.
   element(user.name === undefined ? 'sign-in-name' : 'sign-in-title').focus();
 }
@@ -69,9 +82,11 @@ element('sign-in-form').addEventListener('submit', async event => {
     element('sign-in-secret').value = '';
     showSignIn(false);
     setUser(found);
-    element('cluster-title').focus();
+    focusView();
+    document.documentElement.scrollTop = scrollBeforeSignIn;
+    document.dispatchEvent(new Event('signin'));
     watchCluster();
-    for (const part of Part.all) part.refresh();
+    refreshAll();
   } catch (failure) {
     show(element('sign-in-problem'), `You are not signed in: ${failure.status ? failure.message : NO_RESPONSE}.`);
     element('sign-in-secret').select();

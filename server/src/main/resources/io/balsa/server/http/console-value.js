@@ -1,6 +1,7 @@
 // The panel of one key: its value and its earlier revisions.
 /* global Panel, SAGA_PREFIX, Source, bytesOf, cluster, duration, element, hex, isText, mayLeaveDraft, mayWrite, number, previewOf, setDraft,
    show, showDiff */
+/* exported showWritten */
 'use strict';
 
 const REVISIONS_AT_ONCE = 5;
@@ -52,7 +53,7 @@ class Key {
   // Returns the revisions to list, the newest first. Each is read once, and kept as the `previous` of the next one.
   async update(read) {
     const known = new Map();
-    for (let each = this.current; each?.revision; each = each.previous) known.set(each.revision, each);
+    for (let each = this.current; each?.revision; each = each.previous) if (!each.isUnread) known.set(each.revision, each);
     let found = await this.#read(read, 0);
     if (found?.truncated && !known.has(found.revision)) {
       found = await this.#read(read, 0, MAX_VALUE_BYTES);
@@ -100,7 +101,7 @@ class KeyPanel extends Panel {
     setDraft(this.item, undefined);
   }
 
-  // The draft stays, also if another user signs in.
+  // The draft stays.
   clear() {
     super.clear();
     Object.assign(this.item, {current: undefined, selected: undefined, seen: undefined});
@@ -137,6 +138,21 @@ const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel)
   showButtons(key);
 });
 
+// A draft has the value of its key, so it must not reach another user.
+document.addEventListener('userchange', () => {
+  keyPanel.reset();
+  if (keyPanel.names.length === 0) keyPanel.close();
+});
+
+// Shows the reader's own write at once, so that the next edit starts from it even if reads are slow. A deletion has no revision.
+function showWritten(key, written) {
+  const own = written && {...written, valueBytes: bytesOf(written).length, previous: key.current, isUnread: true};
+  Object.assign(key, {current: own, seen: own, selected: undefined});
+  keyPanel.fill([]);
+  showValue(key, own, own);
+  showSummary(key, own);
+}
+
 // As much of a value as a list has.
 function startOf({value, valueBase64, truncated}) {
   const start = value?.slice(0, 200);
@@ -168,6 +184,8 @@ function showValue(key, chosen, whole, previous, base) {
   if (hasDiff) {
     show(element('key-diff-title'), `Changes ${base ? 'since you began to edit, ' : ''}from revision ${previous.revision} to ${whole.revision}`);
     showDiff(element('key-diff'), previous.value, whole.value);
+  } else {
+    element('key-diff').replaceChildren();
   }
 }
 

@@ -1,17 +1,15 @@
-// What all parts of the console share: requests, refreshing, the marks of old data, and tables. Texts of users are set as text, never as HTML.
-/* global askToSignIn, cluster, showBanner, user */
-/* exported CONTROL_CHARACTERS, NO_RESPONSE, Part, Source, TYPING_MILLIS, link, pathOf, sentence, shortened */
+// What all parts of the console share: texts and requests. Texts of users are set as text, never as HTML.
+/* global askToSignIn, user */
+/* exported CONTROL_CHARACTERS, NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, TYPING_MILLIS, abridged, duration, element, number, pathOf,
+   printable, request, sentence, shortened, show */
 'use strict';
 
 const REFRESH_MILLIS = 2000;
 const TIMEOUT_MILLIS = 10_000;
-// What has not been confirmed for so long counts as old, also while its request is still in flight.
-const STALE_MILLIS = 3 * REFRESH_MILLIS;
 // While a reader types, not each letter is a request.
 const TYPING_MILLIS = 200;
 const LONGEST_TEXT = 200;
-// Only a cell with such a word may break within words, so that it does not squeeze the other columns.
-const LONG_WORD = /\S{21}/;
+const NAME_END = 50;
 const CONTROL_CHARACTERS = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/;
 
 const element = id => document.getElementById(id);
@@ -28,43 +26,44 @@ function duration(millis) {
 
 // Hidden characters of a name as escapes, as the commands print them. Letters of some languages, and emoji, need the two exceptions.
 const HIDDEN = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
-const printable = text => text.replace(HIDDEN, hidden => ({'\n': '\\n', '\r': '\\r', '\t': '\\t'})[hidden]
-  ?? hidden.split('').map(unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`).join(''));
+// Nobody sees white space at either end.
+const OUTER_SPACE = /^\s+|\s+$/g;
+const escaped = hidden => hidden.split('')
+  .map(unit => ({'\n': '\\n', '\r': '\\r', '\t': '\\t', ' ': '␣'})[unit] ?? `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`).join('');
+const printable = text => text.replace(OUTER_SPACE, escaped).replace(HIDDEN, escaped);
 
 function show(target, text) {
   // An unchanged text stays, so that a reader can select it, and a screen reader does not repeat it.
   if (target.textContent !== text) target.textContent = text;
-  if (target.matches('.failure, .advice, .age')) target.hidden = text === '';
+  if (target.matches('.failure, .advice, .age, .absence, .count')) target.hidden = text === '';
 }
 
 function sentence(text) {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 }
 
-// The filters and the open panels are in the fragment of the page's URL, which no server sees.
-const link = {
-  get: name => new URLSearchParams(location.hash.slice(1)).getAll(name),
-  set(name, values) {
-    const all = new URLSearchParams(location.hash.slice(1));
-    all.delete(name);
-    for (const value of values) all.append(name, value);
-    history.replaceState(null, '', `#${all}`);
-  },
-  // Calls a function when the page has loaded, and when the reader changes the URL.
-  follow(action) {
-    document.addEventListener('DOMContentLoaded', action);
-    addEventListener('hashchange', action);
-  },
-};
+function shortened(text) {
+  const characters = [...text];
+  return characters.length <= LONGEST_TEXT ? text : `${characters.slice(0, LONGEST_TEXT).join('')}…`;
+}
+
+// A long name keeps its end, which tells it from its neighbors.
+function abridged(name) {
+  const characters = [...name];
+  return characters.length <= LONGEST_TEXT ? name : `${characters.slice(0, NAME_END).join('')}…${characters.slice(-NAME_END).join('')}`;
+}
 
 // ---- requests ------------------------------------------------------------------------------------------------------
 
 const NO_RESPONSE = 'the node does not respond. It may have stopped, or be out of reach';
 
+// The Java client begins a message with its own name for the request, such as "compare-and-set 'key'". A reader needs only the cause.
+const OPERATION = /^[^':]*(?:'.*'[^':]*)? was (?:refused|not applied|not answered|not sent): /s;
+
 // It has the fields of the response, such as `code`.
 class Refusal extends Error {
   constructor(status, fields) {
-    super(fields.error);
+    super(fields.error?.replace(OPERATION, ''));
     Object.assign(this, fields, {status});
   }
 }
@@ -94,166 +93,4 @@ async function request(path, options, authorization = user.authorization) {
   const refusal = new Refusal(response.status, reasonIn(text));
   if (response.status === 401 && authorization === user.authorization) askToSignIn(refusal);
   throw refusal;
-}
-
-// ---- parts ---------------------------------------------------------------------------------------------------------
-
-// Who vouches for the data of a part.
-const Source = Object.freeze({
-  // The node's own observations, which need no leader.
-  NODE: 'node',
-  // The node's copy of the state. It can be read without a leader, but is then not confirmed.
-  REPLICA: 'replica',
-  // A read would wait for a leader, so none is sent without one.
-  LEADER: 'leader',
-});
-
-function paragraph(style) {
-  return Object.assign(document.createElement('p'), {className: style, hidden: style !== 'note'});
-}
-
-// A part of the page. It is read again every two seconds while it is in view, and marked as old while that fails.
-class Part {
-  static all = [];
-
-  #section;
-  #source;
-  #load;
-  #timer;
-  #request;
-  #isInView = false;
-  // When the data on the page was last known to be current; undefined if there is no data.
-  #confirmed;
-  // Why the last read has failed, if the next one may succeed.
-  #trouble;
-  // Whether the part is also read while it is out of view.
-  isAlwaysRead = false;
-
-  constructor(id, source, load) {
-    this.#section = element(id);
-    this.#source = source;
-    this.#load = load;
-    this.#section.querySelector('.marks').append(...['age', 'failure', 'note'].map(paragraph));
-    Part.all.push(this);
-    new IntersectionObserver(changes => {
-      this.#isInView = changes.at(-1).isIntersecting;
-      this.refresh();
-    }).observe(this.#section);
-  }
-
-  async refresh() {
-    this.#stop();
-    if (!this.#isInView && !this.isAlwaysRead || document.hidden || !cluster.wasAsked || user.mustSignIn) return;
-    if (this.#source === Source.LEADER && !cluster.hasLeader) {
-      if (this.#confirmed === undefined) this.note('This is shown when the node has a leader.');
-      return;
-    }
-    const controller = this.#request = new AbortController();
-    const timeout = setTimeout(() => controller.abort(), TIMEOUT_MILLIS);
-    const failure = await this.#load(path => request(path, {signal: controller.signal}), this).then(() => undefined, reason => reason);
-    clearTimeout(timeout);
-    // A later refresh has taken over.
-    if (controller !== this.#request) return;
-    // Such a response stays the same until the reader does something, and each request would be an entry in the audit log.
-    const isFinal = [400, 401, 403, 404].includes(failure?.status);
-    this.#conclude(failure, isFinal);
-    if (!isFinal) this.refreshIn(REFRESH_MILLIS);
-    showBanner();
-  }
-
-  #conclude(failure, isFinal) {
-    this.#trouble = failure && !isFinal ? failure.status ? failure.message : NO_RESPONSE : undefined;
-    const isNotice = failure?.code === 'denied' || failure?.status === 404;
-    if (!failure) {
-      this.#confirmed = this.#source === Source.NODE || cluster.hasLeader ? Date.now() : cluster.lastLed;
-    } else if (isFinal && failure.status !== 401) {
-      this.clear();
-      if (isNotice) this.note(printable(sentence(failure.message)));
-    }
-    const isError = isFinal && !isNotice && failure.status !== 401;
-    show(this.#section.querySelector('.failure'), isError ? `This could not be read: ${failure.message}` : '');
-  }
-
-  // Takes the color from data that is not confirmed, and shows its age. Returns the cause, if this part is in view and knows one.
-  mark() {
-    const age = Date.now() - this.#confirmed;
-    const isVouchedFor = this.#source === Source.NODE ? cluster.responds : cluster.hasLeader;
-    const isStale = this.#confirmed !== undefined && (!isVouchedFor || this.#trouble !== undefined || age > STALE_MILLIS);
-    this.#section.classList.toggle('stale', isStale);
-    show(this.#section.querySelector('.age'), isStale ? `Not confirmed for at least ${duration(Math.max(1000, age))}.` : '');
-    return this.#isInView && this.#trouble && `${this.#section.querySelector('h1, h2').textContent} could not be read: ${this.#trouble}.`;
-  }
-
-  refreshIn(millis) {
-    this.#stop();
-    this.#timer = setTimeout(() => this.refresh(), millis);
-  }
-
-  #stop() {
-    clearTimeout(this.#timer);
-    this.#request?.abort();
-    this.#request = undefined;
-  }
-
-  clear() {
-    this.#confirmed = this.#trouble = undefined;
-    for (const table of this.#section.querySelectorAll('table')) this.fill([], table);
-    this.note('');
-  }
-
-  note(text) {
-    show(this.#section.querySelector('.note'), text);
-  }
-
-  // Shows rows of a key and cells. A cell is a text, or an object with a text, a style and an action. Rows and cells that stay keep the focus.
-  fill(rows, table = this.#section.querySelector('table')) {
-    const labels = [...table.tHead.rows[0].cells].map(head => head.textContent);
-    const body = table.tBodies[0];
-    const wanted = new Set(rows.map(row => row.key));
-    for (const row of [...body.rows]) if (!wanted.has(row.balsaKey)) row.remove();
-    rows.forEach(({key, cells}, index) => {
-      let row = body.rows[index];
-      if (row?.balsaKey !== key) {
-        row = [...body.rows].find(other => other.balsaKey === key) ?? newRow(key, labels);
-        body.insertBefore(row, body.rows[index] ?? null);
-      }
-      cells.forEach((cell, column) => fillCell(row.cells[column], typeof cell === 'object' ? cell : {text: cell}));
-    });
-    table.hidden = rows.length === 0;
-  }
-}
-
-function newRow(key, labels) {
-  const row = document.createElement('tr');
-  row.setAttribute('role', 'row');
-  row.balsaKey = key;
-  labels.forEach((label, column) => {
-    const cell = document.createElement(column === 0 ? 'th' : 'td');
-    cell.setAttribute('role', column === 0 ? 'rowheader' : 'cell');
-    if (column === 0) cell.scope = 'row';
-    cell.dataset.label = label;
-    row.append(cell);
-  });
-  return row;
-}
-
-function fillCell(cell, {text, style = '', action}) {
-  cell.className = typeof text === 'number' ? 'number' : style;
-  let target = cell;
-  if (action) {
-    if (!cell.firstElementChild) {
-      const button = document.createElement('button');
-      button.type = 'button';
-      cell.append(button);
-    }
-    target = cell.firstElementChild;
-    target.onclick = action;
-  }
-  show(target, typeof text === 'number' ? number(text) : style === 'value' ? text : printable(text));
-  cell.classList.toggle('long', LONG_WORD.test(target.textContent));
-}
-
-function shortened(text) {
-  const characters = [...text];
-  return characters.length <= LONGEST_TEXT ? text : `${characters.slice(0, LONGEST_TEXT).join('')}…`;
 }

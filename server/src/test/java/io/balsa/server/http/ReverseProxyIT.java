@@ -199,6 +199,7 @@ class ReverseProxyIT {
         try (Browser browser = Browser.start(directory)) {
             browser.resize(1280, 8_000);
             browser.visit("http://" + proxy + "/balsa");
+            browser.navigate("#to-keys");
             browser.click("#keys", "greeting");
             browser.awaitText("#key-summary", text -> text.contains("Revision"));
             browser.click("#key", "Edit");

@@ -18,16 +18,20 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Chromium without a window, controlled by the WebDriver protocol. It begins with an empty profile, and can reach only 127.0.0.1. Not
- * thread-safe.
+ * Chromium without a window, controlled by the WebDriver protocol. It begins with an empty profile, and can reach
+ * only 127.0.0.1, also by the name {@link #OTHER_HOST}. Not thread-safe.
  */
 public final class Browser implements AutoCloseable {
     /** The key in the WebDriver protocol. */
     public static final String TAB = "\uE004";
 
     public static final String ENTER = "\uE007";
+
+    /** A name that the browser does not take for its own machine. */
+    public static final String OTHER_HOST = "host-1.test";
 
     private static final List<String> ARGUMENTS = List.of(
             "--headless=new",
@@ -43,7 +47,7 @@ public final class Browser implements AutoCloseable {
             // The shared memory of a container is often too small.
             "--disable-dev-shm-usage",
             "--no-proxy-server",
-            "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+            "--host-resolver-rules=MAP " + OTHER_HOST + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Process driver;
@@ -138,6 +142,25 @@ public final class Browser implements AutoCloseable {
         } catch (RuntimeException failure) {
             throw new AssertionError(selector + " has another text:\n" + text(selector), failure);
         }
+    }
+
+    /** Waits until the visible text of an element has all these parts. */
+    public void awaitAll(String selector, String... parts) {
+        awaitText(selector, text -> Stream.of(parts).allMatch(text::contains));
+    }
+
+    /** Clicks a link of a navigation once it is visible, and waits until the page marks it as the current one. */
+    public void navigate(String selector) {
+        String link = "const link = document.querySelector(" + JsonWriter.write(selector) + "); ";
+        await("the link " + selector).atMost(JarProcess.PATIENCE).until(() ->
+                (Boolean) run(link + "if (link.offsetParent) link.click(); return Boolean(link.offsetParent)"));
+        await("the target of " + selector).atMost(JarProcess.PATIENCE).until(() -> "page"
+                .equals(run(link + "return link.getAttribute('aria-current')")));
+    }
+
+    /** The text in an input. */
+    public String value(String selector) {
+        return (String) run("return document.querySelector(" + JsonWriter.write(selector) + ").value");
     }
 
     /** Waits until a button with this text is visible within an element, and clicks it. A mouse could miss it while the page grows. */

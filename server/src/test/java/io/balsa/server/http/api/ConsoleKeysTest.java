@@ -24,9 +24,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Browsing and editing keys in the console, in a browser. Each test uses its own folder. */
@@ -81,6 +82,7 @@ class ConsoleKeysTest {
     @BeforeEach
     void visit() {
         browser.visit(console());
+        browser.navigate("#to-keys");
     }
 
     /** The browser also reports each rejected request. */
@@ -89,14 +91,10 @@ class ConsoleKeysTest {
         assertThat(browser.messages()).allMatch(message -> message.contains("/v1/"));
     }
 
-    private static void awaitAll(String place, String... parts) {
-        browser.awaitText(place, text -> Stream.of(parts).allMatch(text::contains));
-    }
-
     private static void open(String folder, String name) {
         browser.fill("#keys-prefix", folder);
         browser.click("#keys", name);
-        awaitAll("#key-summary", "Revision");
+        browser.awaitAll("#key-summary", "Revision");
     }
 
     private static void edit(String text) {
@@ -114,14 +112,17 @@ class ConsoleKeysTest {
         open("yaml/", "shop.yaml");
         edit("a: 1\n b: 2\n");
         browser.click("#key", "Save");
-        awaitAll("#key-problem", "not valid YAML: line 2");
+        browser.awaitAll("#key-problem", "not valid YAML: line 2");
+        browser.run("document.querySelector('#key-text').value = 'a: 1\\nb: 2\\nc: \\u001b'");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-problem", "line 3: the character U+001B");
         browser.fill("#key-text", "a: 1\na: 2\n");
         browser.click("#key", "Save");
-        awaitAll("#key-problem", "duplicate key 'a'");
+        browser.awaitAll("#key-problem", "duplicate key 'a'");
         assertThat(stored("yaml/shop.yaml").text()).isEqualTo("a: 1\n");
 
         browser.click("#key", "Store invalid YAML");
-        awaitAll("#key-value", "a: 2");
+        browser.awaitAll("#key-value", "a: 2");
     }
 
     @Test
@@ -135,16 +136,16 @@ class ConsoleKeysTest {
         browser.awaitText("#keys tbody", text -> text.matches("keys/\tfolder\\s+last\tvalue[^\n]*\\s*"));
 
         browser.click("#keys tbody", "keys/");
-        awaitAll("#keys tbody", "k1000", "k1099");
+        browser.awaitAll("#keys tbody", "k1000", "k1099");
         browser.click("#keys", "Next page");
-        awaitAll("#keys tbody", "k1100");
+        browser.awaitAll("#keys tbody", "k1100");
         browser.click("#keys", "Next page");
-        awaitAll("#keys tbody", "k1200", "k1249");
+        browser.awaitAll("#keys tbody", "k1200", "k1249");
         assertThat(browser.text("#keys")).doesNotContain("k1199", "Next page");
         browser.click("#keys", "Previous page");
-        awaitAll("#keys tbody", "k1100");
+        browser.awaitAll("#keys tbody", "k1100");
         browser.click("#keys-path", "many/");
-        awaitAll("#keys tbody", "last");
+        browser.awaitAll("#keys tbody", "last");
     }
 
     @Test
@@ -160,14 +161,14 @@ class ConsoleKeysTest {
 
         browser.click("#key", "Older revisions");
         browser.click("#key tbody", Long.toString(second));
-        awaitAll("#key-diff-title", "from revision " + first + " to " + second);
+        browser.awaitAll("#key-diff-title", "from revision " + first + " to " + second);
         assertThat(browser.text("#key-diff").lines().skip(4))
                 .containsExactly("- pool: 1", "+ pool: 2", "  host: a", "+ <b>tls</b>", "  port: 1");
         assertThat(browser.text("#key")).contains("unchanged lines: 47").doesNotContain("Older revisions");
 
         browser.click("#key", "Restore…");
         browser.click("#key", "Save");
-        awaitAll("#key-diff", "- later 4");
+        browser.awaitAll("#key-diff", "- later 4");
         assertThat(stored("history/app").text()).isEqualTo(padding + "pool: 2\nhost: a\n<b>tls</b>\nport: 1");
     }
 
@@ -178,14 +179,111 @@ class ConsoleKeysTest {
         edit("mine");
         values.put("race/key", "first\nsecond");
         long theirs = values.put("race/key", "first\nsecond\nthird");
-        browser.doubleClick("#key-save", () -> awaitAll("#key-problem", "Nothing was saved", "Revision " + theirs));
+        browser.doubleClick(
+                "#key-save", () -> browser.awaitAll("#key-problem", "Nothing was saved", "Revision " + theirs));
         browser.click("#key", "Save");
-        awaitAll("#key-problem", "Nothing was saved");
-        awaitAll("#key-diff", "+ second", "+ third");
+        browser.awaitAll("#key-problem", "Nothing was saved");
+        browser.awaitAll("#key-diff", "+ second", "+ third");
         assertThat(stored("race/key").revision()).isEqualTo(theirs);
 
         browser.click("#key", "Overwrite revision " + theirs);
         browser.awaitText("#key-value", "mine"::equals);
+    }
+
+    private static String numberedLines(int count, IntFunction<String> line) {
+        return IntStream.rangeClosed(1, count).mapToObj(line).collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> changedLines() {
+        return browser.text("#key-diff")
+                .lines()
+                .filter(line -> line.matches("[-+].*"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_100, 50_000})
+    void aConflictInALongValueShowsJustItsChanges(int lines) {
+        values.put("long/" + lines, numberedLines(lines, i -> "line " + i));
+        open("long/", String.valueOf(lines));
+        browser.click("#key", "Edit");
+        int late = lines - 9;
+        values.put("long/" + lines, numberedLines(lines, i -> (i == 6 || i == late ? "changed " : "line ") + i));
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-problem", "Nothing was saved");
+        browser.awaitAll("#key-diff-title", "since you began");
+        assertThat(changedLines()).containsExactly("- line 6", "+ changed 6", "- line " + late, "+ changed " + late);
+    }
+
+    @Test
+    void aDiffSaysFirstIfItIsInexactOrIncomplete() {
+        values.put("reversed/key", numberedLines(3_000, i -> "line " + i));
+        values.put("reversed/key", numberedLines(3_000, i -> "line " + (3_001 - i)));
+        open("reversed/", "key");
+        assertThat(browser.text("#key-diff").lines().limit(2))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("unchanged lines may be shown as replaced"),
+                        line -> assertThat(line).contains("Changed lines not shown: 4,000."));
+    }
+
+    /** Compares all pairs of texts of up to five lines from three letters with the textbook's recursion. */
+    @Test
+    void aDiffHasBothTextsAndAsFewChangesAsPossible() {
+        assertThat(
+                        browser.run(
+                                """
+                        const texts = [''];
+                        for (const text of texts) if (text.length < 5) texts.push(text + 'a', text + 'b', text + 'c');
+                        const common = (a, b) => !a || !b ? 0 : a[0] === b[0] ? 1 + common(a.slice(1), b.slice(1))
+                          : Math.max(common(a.slice(1), b), common(a, b.slice(1)));
+                        return texts.flatMap(a => texts.filter(b => {
+                          const {lines} = diffLines([...a], [...b]);
+                          const only = signs => lines.filter(line => signs.includes(line.sign)).map(line => line.text).join('');
+                          return only('- ') !== a || only('+ ') !== b || only(' ').length !== common(a, b);
+                        }).map(b => `${a} ${b}`)).slice(0, 5);"""))
+                .isEqualTo(List.of());
+    }
+
+    @Test
+    void anEditRightAfterASaveStartsFromTheSavedValue() {
+        values.put("again/key", "first", Lifetime.of(Duration.ofDays(1)));
+        open("again/", "key");
+        edit("second");
+        browser.run("const real = fetch; window.fetch = (url, options) =>"
+                + " url.pathname === '/v1/keys' ? new Promise(() => {}) : real(url, options)");
+        browser.click("#key", "Save");
+        browser.click("#key", "Edit");
+        assertThat(browser.value("#key-text")).isEqualTo("second");
+        browser.fill("#key-text", "third");
+        browser.click("#key", "Save");
+        browser.awaitText("#key-value", "third"::equals);
+        assertThat(stored("again/key").text()).isEqualTo("third");
+        assertThat(stored("again/key").remaining()).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"slip/, that of a folder", "slip/pre, only the prefix of the list"})
+    void aNewKeyWithThePrefilledNameOrWithoutAValueNeedsConsent(String prefix, String question) {
+        browser.fill("#keys-prefix", prefix);
+        browser.click("#keys", "New key");
+        browser.press(Browser.ENTER);
+        browser.awaitAll("#key-problem", "Nothing was saved", question);
+        browser.click("#key", "Keep this name");
+        browser.awaitAll("#key-problem", "Should it be empty?");
+        assertThat(values.get(prefix)).isEmpty();
+        browser.click("#key", "Store an empty value");
+        browser.awaitAll("#key-status", "The value is stored");
+        assertThat(stored(prefix).text()).isEmpty();
+    }
+
+    @Test
+    void aRefusalNamesOnlyItsCause() {
+        browser.click("#keys", "New key");
+        browser.fill("#key-new-name", "it's " + "x".repeat(2_100));
+        browser.fill("#key-text", "value");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-problem", "Nothing was saved: ", "bytes");
+        assertThat(browser.text("#key-problem")).doesNotContain("compare-and-set", "was refused");
     }
 
     @Test
@@ -198,7 +296,7 @@ class ConsoleKeysTest {
             for (String rest : List.of("c: 3\nd: 4\n", "c: 3\nd: \"four\"\n")) {
                 browser.fill("#key-text", "a: 1\nb: \"open\n" + rest);
                 browser.click("#key", "Save");
-                awaitAll("#key-problem", "not valid YAML: line 2");
+                browser.awaitAll("#key-problem", "not valid YAML: line 2");
                 assertThat(browser.isInView("#key-warning")).isTrue();
                 assertThat(browser.run("return document.activeElement.selectionStart"))
                         .isEqualTo("a: 1\n".length());
@@ -234,10 +332,10 @@ class ConsoleKeysTest {
         edit("second");
         holdBackTheNextResponse();
         browser.click("#key", "Save");
-        awaitAll("#key-status", "Saving");
+        browser.awaitAll("#key-status", "Saving");
         browser.fill("#key-text", "third");
         browser.run("respond()");
-        awaitAll("#key-status", "The value is stored", "not saved yet");
+        browser.awaitAll("#key-status", "The value is stored", "not saved yet");
         assertThat(stored("slow/key").text()).isEqualTo("second");
 
         browser.click("#key", "Save");
@@ -253,10 +351,10 @@ class ConsoleKeysTest {
         holdBackTheNextResponse();
         browser.click("#key", "Save");
         browser.run("lose()");
-        awaitAll("#key-problem", "may or may not");
+        browser.awaitAll("#key-problem", "may or may not");
         browser.fill("#key-text", retried);
         browser.click("#key", "Save");
-        awaitAll("#key-status", "The value is stored");
+        browser.awaitAll("#key-status", "The value is stored");
         assertThat(stored("lost/key").text()).isEqualTo(retried);
     }
 
@@ -267,7 +365,7 @@ class ConsoleKeysTest {
         browser.fill("#key-text", "a: [");
         browser.click("#key", "Save");
         browser.click("#key", "Keep the white space");
-        awaitAll("#key-problem", "not valid YAML");
+        browser.awaitAll("#key-problem", "not valid YAML");
         assertThat(values.get("space/a.yaml ")).isEmpty();
     }
 
@@ -278,9 +376,9 @@ class ConsoleKeysTest {
         edit("mine");
         values.delete("expired/key");
         browser.click("#key", "Save");
-        awaitAll("#key-problem", "has expired", "it will never expire");
+        browser.awaitAll("#key-problem", "has expired", "it will never expire");
         browser.click("#key", "Create a permanent key");
-        awaitAll("#key-status", "The value is stored");
+        browser.awaitAll("#key-status", "The value is stored");
         assertThat(stored("expired/key").remaining()).isEmpty();
     }
 
@@ -308,20 +406,20 @@ class ConsoleKeysTest {
         browser.fill("#key-new-name", "new/taken");
         browser.fill("#key-text", "mine");
         browser.click("#key", "Save");
-        awaitAll("#key-problem", "already exists");
+        browser.awaitAll("#key-problem", "already exists");
         browser.fill("#key-new-name", "new/a&b +é");
         browser.click("#key", "Save");
 
         browser.click("#key", "Delete…");
-        awaitAll("#key-problem", "Its history goes too");
+        browser.awaitAll("#key-problem", "Its history goes too");
         assertThat(stored("new/a&b +é").text()).isEqualTo("mine");
         values.put("new/a&b +é", "changed");
         browser.click("#key", "Delete this key");
-        awaitAll("#key-problem", "Nothing was deleted");
+        browser.awaitAll("#key-problem", "Nothing was deleted");
         browser.awaitText("#key-value", "changed"::equals);
         browser.click("#key", "Delete…");
         browser.click("#key", "Delete this key");
-        awaitAll("#key-summary", "The key has no value.");
+        browser.awaitAll("#key-summary", "The key has no value.");
         assertThat(values.get("new/a&b +é")).isEmpty();
         assertThat(stored("new/taken").text()).isEqualTo("theirs");
     }
@@ -332,7 +430,7 @@ class ConsoleKeysTest {
         open("kept/", "key");
         edit("a\nc\n");
         browser.click("#key", "Save");
-        awaitAll("#key-diff", "+ c");
+        browser.awaitAll("#key-diff", "+ c");
         assertThat(stored("kept/key").text()).isEqualTo("a\r\nc\r\n");
         assertThat(stored("kept/key").remaining().orElseThrow()).isBetween(Duration.ofDays(99), Duration.ofDays(100));
     }
@@ -344,7 +442,7 @@ class ConsoleKeysTest {
         for (Map.Entry<String, String> key :
                 Map.of("mixed", "mixed line endings", "owned", "session").entrySet()) {
             open("fixed/", key.getKey());
-            awaitAll("#key-summary", key.getValue());
+            browser.awaitAll("#key-summary", key.getValue());
             assertThat(browser.text("#key")).doesNotContain("Edit");
         }
     }
@@ -376,14 +474,14 @@ class ConsoleKeysTest {
             values.put(bytes <= largest.length() ? "large/key" : "large/other", largest);
         }
         open("large/", "key");
-        awaitAll("#key .note", "no longer has earlier revisions");
+        browser.awaitAll("#key .note", "no longer has earlier revisions");
         assertThat(browser.run("return document.querySelector('#key-value').textContent.length"))
                 .isEqualTo(largest.length());
 
         browser.click("#key", "Edit");
         browser.run("document.querySelector('#key-text').setRangeText('!', 0, 1)");
         browser.click("#key", "Save");
-        awaitAll("#key-diff", "- 0 word", "+ ! word");
+        browser.awaitAll("#key-diff", "- 0 word", "+ ! word");
         assertThat(stored("large/key").text().equals("!" + largest.substring(1)))
                 .isTrue();
     }

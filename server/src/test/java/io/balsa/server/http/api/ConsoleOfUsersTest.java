@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The console of a cluster with users and TLS, in a browser. Each test has its own port, since a port remembers
@@ -92,7 +94,7 @@ class ConsoleOfUsersTest {
                 HttpApi.API,
                 Optional.of(tls));
         port.show(node);
-        browser.visit((usesTls ? "https://" : "http://") + port.addresses().get(0) + "/");
+        browser.visit((usesTls ? "https://" : "http://") + port.addresses().get(0) + "/#keys");
         signIn(user, "secret");
         return port;
     }
@@ -114,7 +116,7 @@ class ConsoleOfUsersTest {
             assertThat(browser.run(
                             "return location.href + document.cookie + JSON.stringify([localStorage, sessionStorage])"))
                     .asString()
-                    .endsWith("/[{},{}]");
+                    .endsWith("/#keys[{},{}]");
 
             browser.click("#user", "Sign out");
             browser.awaitText("body", text -> text.startsWith("Sign in to Balsa"));
@@ -140,11 +142,57 @@ class ConsoleOfUsersTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @SuppressWarnings("try")
+    void anotherUserWhoSignsInGetsNothingOfADraft(boolean isNewKey) {
+        application.users().add("leaver", Optional.of("secret"), Set.of(Users.ADMIN), false);
+        try (Monitoring port = visit("leaver", true)) {
+            browser.click("#keys", "secrets/");
+            browser.click("#keys", "key");
+            browser.click(isNewKey ? "#keys" : "#key", isNewKey ? "New key" : "Edit");
+            browser.fill("#key-text", "classified");
+            application.users().remove("leaver");
+            signIn("reader", "secret");
+            browser.awaitAll("#user", "Signed in as reader");
+            browser.awaitAll("#keys .note", "You may see only");
+            assertThat(browser.value("#key-text")).isEmpty();
+            assertThat(browser.run("return document.body.textContent"))
+                    .asString()
+                    .doesNotContain("hidden", "classified");
+            assertThat(browser.text("main")).doesNotContain("Save", "was refused");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void aChangedPasswordIsNamedAndTheEditorReturnsIntoView() {
+        application.users().add("changer", Optional.of("secret"), Set.of(Users.ADMIN), false);
+        browser.resize(1280, 420);
+        try (Monitoring port = visit("changer", true)) {
+            browser.click("#keys", "settings/");
+            browser.click("#keys", "theme");
+            browser.click("#key", "Edit");
+            browser.fill("#key-text", "unsaved");
+            application.users().setPassword("changer", "newer");
+            browser.awaitAll("#sign-in", "The password has changed", "kept only for changer");
+            signIn("changer", "newer");
+            browser.awaitText("body", text -> !text.startsWith("Sign in to Balsa"));
+            assertThat(browser.isInView("#key-text")).isTrue();
+            assertThat(browser.run("return document.activeElement.value")).isEqualTo("unsaved");
+            browser.fill("#key-text", "dark");
+        } finally {
+            browser.resize(1280, 20_000);
+        }
+    }
+
     @Test
     @SuppressWarnings("try") // the port is only used by being open
     void showsAUserWhatItMayRead() {
         try (Monitoring port = visit("reader", true)) {
+            browser.navigate("#to-overview");
             browser.awaitText("#members tbody", text -> text.contains("n1"));
+            browser.navigate("#to-keys");
             browser.click("#keys", "settings/");
             browser.click("#keys", "theme");
             browser.awaitText("#key-summary", text -> text.endsWith("You may read it, but not write it."));
@@ -155,7 +203,7 @@ class ConsoleOfUsersTest {
             browser.fill("#keys-prefix", "secrets/");
             browser.awaitText(
                     "#keys .note", text -> text.startsWith("You may see only names that begin with settings/"));
-            assertThat(browser.text("main"))
+            assertThat(browser.text("#page"))
                     .contains("Locks")
                     .doesNotContain("Sagas", "Partitions", "could not be read");
             assertThat(browser.text("#keys")).doesNotContain("hidden");
@@ -175,8 +223,9 @@ class ConsoleOfUsersTest {
 
             browser.click("#keys", "New key");
             browser.fill("#key-new-name", "settings/other");
+            browser.fill("#key-text", "value");
             browser.click("#key", "Save");
-            browser.awaitText("#key-problem", text -> text.matches("Nothing was saved: .*user editor may not write.*"));
+            browser.awaitText("#key-problem", text -> text.matches("Nothing was saved: user editor may not write.*"));
             assertThat(application.keyValues().get("settings/other")).isEmpty();
         }
     }

@@ -4,31 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.Partitions;
-import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.Browser;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
-import io.balsa.statemachine.session.StateClient;
 import io.balsa.transaction.saga.Saga;
 import io.balsa.transaction.saga.Sagas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The console of a node, in a browser. Each test uses its own names. */
 @Tag("slow")
@@ -81,14 +77,13 @@ class ConsoleTest {
         return "http://" + port.addresses().get(0) + "/";
     }
 
-    /** High enough for all parts to be in view. */
     @BeforeEach
     void visit() {
         browser.visit("about:blank");
         // Those of an earlier test.
         browser.requests();
         browser.messages();
-        browser.resize(1280, 20_000);
+        browser.resize(1280, 800);
         browser.visit(pageOf(monitoring));
         browser.awaitText("#summary", "n1 leads"::equals);
     }
@@ -97,10 +92,6 @@ class ConsoleTest {
     void theBrowserHasAskedNoOtherHostAndReportedNoError() {
         assertThat(browser.requests()).isNotEmpty().allMatch(url -> url.startsWith(pageOf(monitoring)));
         assertThat(browser.messages()).isEmpty();
-    }
-
-    private static void awaitAll(String place, String... parts) {
-        browser.awaitText(place, text -> Stream.of(parts).allMatch(text::contains));
     }
 
     @Test
@@ -114,17 +105,21 @@ class ConsoleTest {
 
         assertThat(browser.text("#cluster-name")).isEqualTo("shop");
         String address = node.members().addresses().get(node.id());
-        awaitAll("#members tbody", "leader", address, "note=" + NASTY + ", rack=12");
-        awaitAll("#locks tbody", "part-lock", "app ");
-        awaitAll("#services tbody", "part-service", "10.0.0.9:8080");
+        browser.awaitAll("#members tbody", "leader", address, "note=" + NASTY + ", rack=12");
+        browser.navigate("#to-locks");
+        browser.awaitAll("#locks tbody", "part-lock", "app ");
+        browser.navigate("#to-services");
+        browser.awaitAll("#services tbody", "part-service", "10.0.0.9:8080");
+        browser.navigate("#to-keys");
         browser.click("#keys", "part/");
-        awaitAll(
+        browser.awaitAll(
                 "#keys tbody",
                 "first line\nsecond line",
                 "binary: ff 00 01",
                 "x".repeat(HttpKeys.VALUE_BYTES) + "…",
                 "5,000",
                 "empty");
+        browser.navigate("#to-leaders");
         browser.awaitText("#leaders tbody", text -> text.contains("n1"));
     }
 
@@ -137,9 +132,10 @@ class ConsoleTest {
                 throw new IllegalStateException("<b>down</b>");
             }
         })) {
-            awaitAll("#groups", "outbox\t4\t1\t0\t1");
+            browser.navigate("#to-groups");
+            browser.awaitAll("#groups", "outbox\t4\t1\t0\t1");
             browser.click("#groups", "outbox");
-            awaitAll("#group", outbox.instanceId(), "4711", "<b>down</b>", "live");
+            browser.awaitAll("#group", outbox.instanceId(), "4711", "<b>down</b>", "live");
         }
         browser.awaitText("#group", text -> text.contains("unowned") && !text.matches("(?s).*(live|leaving).*"));
         assertThat(browser.text("#group")).doesNotContain("assigned to");
@@ -157,18 +153,20 @@ class ConsoleTest {
                 .build();
         try (Sagas sagas = Sagas.on(session, saga)) {
             sagas.start(saga, "4711", "");
-            awaitAll("#sagas", "console/4711", "waiting", "second", NASTY, "balsa saga retry");
+            browser.navigate("#to-sagas");
+            browser.awaitAll("#sagas", "console/4711", "waiting", "second", NASTY, "balsa saga retry");
             browser.fill("#sagas-prefix", "console/48");
-            awaitAll("#sagas", "There are no sagas in flight with this prefix.");
+            browser.awaitAll("#sagas", "There are no sagas in flight with this prefix.");
             browser.fill("#sagas-prefix", "console/4711");
             browser.click("#sagas", "console/4711");
-            awaitAll("#saga", "1. first\tdone", "2. second", "waiting here, after 1 failed attempt", NASTY);
+            browser.awaitAll("#saga", "1. first\tdone", "2. second", "waiting here, after 1 failed attempt", NASTY);
 
-            awaitAll("#keys .note", "Balsa's own records are hidden");
+            browser.navigate("#to-keys");
+            browser.awaitAll("#keys .note", "Balsa's own records are hidden");
             assertThat(browser.text("#keys tbody")).doesNotContain("saga/");
             browser.fill("#keys-prefix", "saga/console/wait/");
             browser.click("#keys", "4711");
-            awaitAll("#key-summary", "It belongs to a saga");
+            browser.awaitAll("#key-summary", "It belongs to a saga");
             assertThat(browser.text("#key")).doesNotContain("Edit", "Delete");
         }
     }
@@ -180,9 +178,11 @@ class ConsoleTest {
                 .acquire(LockRequest.exclusive("token-lock", MINUTE))
                 .orElseThrow()
                 .token();
-        awaitAll("#locks tbody", "token-lock\tapp " + NASTY + "\t" + token + "\t");
+        browser.navigate("#to-locks");
+        browser.awaitAll("#locks tbody", "token-lock\tapp " + NASTY + "\t" + token + "\t");
         browser.click("#locks", "token-lock");
-        awaitAll("#lock tbody", "holds it\t" + token + "\t");
+        browser.awaitAll("#lock tbody", "holds it\t" + token + "\t");
+        browser.awaitAll("#locks", "“Held for” omits the time in which the cluster had no leader");
     }
 
     @Test
@@ -195,14 +195,17 @@ class ConsoleTest {
         session.services()
                 .reportCheckAsync("checked", "c1", index, true, "Connection refused " + "😀".repeat(200))
                 .join();
-        awaitAll("#services tbody", "\t7\tunhealthy, its check fails: Connection refused 😀");
+        browser.navigate("#to-services");
+        browser.awaitAll("#services tbody", "\t7\tunhealthy, its check fails: Connection refused 😀");
         browser.click("#services", "c1");
-        awaitAll("#instance", "Instance checked/c1", "Weight\t7", "Metadata: zone\t" + NASTY, "Connection refused");
+        browser.awaitAll(
+                "#instance", "Instance checked/c1", "Weight\t7", "Metadata: zone\t" + NASTY, "Connection refused");
     }
 
     @Test
     @Tag("full")
     void aChangeAppearsWithoutAReload() {
+        browser.navigate("#to-keys");
         browser.fill("#keys-prefix", "change/");
         browser.run("document.changed = 'still this page'");
         session.keyValues().put("change/key", "before");
@@ -219,7 +222,25 @@ class ConsoleTest {
     @Tag("full")
     void hiddenCharactersOfNamesAreShown() {
         session.locks().acquire(LockRequest.exclusive("hidden a\nb\033[2J\u202ec\u2028\udb40\udc41", MINUTE));
+        browser.navigate("#to-locks");
         browser.awaitText("#locks tbody", text -> text.contains("hidden a\\nb\\u001b[2J\\u202ec\\u2028\\udb40\\udc41"));
+        session.locks().acquire(LockRequest.exclusive("  spaced  out\u00a0 ", MINUTE));
+        browser.awaitAll("#locks tbody", "␣␣spaced  out\\u00a0␣\t");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fd00::7, 80, [fd00::7]:80",
+        "[fd00::7], 80, [fd00::7]:80",
+        "fd00::7, 0, fd00::7",
+        "10.0.0.9, 0, 10.0.0.9"
+    })
+    @Tag("full")
+    void anAddressIsShownAsAClientWouldDialIt(String address, int port, String shown) {
+        session.services().register(ServiceInstance.of("dialed", "d1", address, port));
+        browser.visit(pageOf(monitoring) + "#services=dialed&instance=dialed&instance=d1");
+        browser.awaitAll("#services tbody", "\t" + shown + "\t");
+        browser.awaitAll("#instance tbody", "Address\t" + shown + "\n");
     }
 
     @Test
@@ -230,16 +251,20 @@ class ConsoleTest {
         session.services().register(ServiceInstance.of("nasty " + NASTY, NASTY, "10.0.0.9", 1));
         session.keyValues().put("nasty " + NASTY, NASTY);
 
-        awaitAll("#locks tbody", lock, "app " + NASTY);
+        browser.navigate("#to-locks");
+        browser.awaitAll("#locks tbody", lock, "app " + NASTY);
+        browser.navigate("#to-services");
         browser.awaitText("#services tbody", text -> text.contains("nasty " + NASTY));
+        browser.navigate("#to-keys");
         // The name has a slash.
         browser.click("#keys", "nasty " + NASTY.replace("script>", ""));
         browser.click("#keys", "script>");
-        awaitAll("#key", "Key nasty " + NASTY);
+        browser.awaitAll("#key", "Key nasty " + NASTY);
         browser.awaitText("#key-value", NASTY::equals);
+        browser.navigate("#to-locks");
         browser.run(
                 "[...document.querySelectorAll('#locks tbody button')].find(b => b.textContent.startsWith('nasty')).click()");
-        awaitAll("#lock", "Lock " + lock, "holds it");
+        browser.awaitAll("#lock", "Lock " + lock, "holds it");
         assertThat(browser.text("#lock tbody")).contains(NASTY);
         assertThat(browser.run("return document.querySelectorAll('img, body script').length"))
                 .isEqualTo(0);
@@ -253,6 +278,10 @@ class ConsoleTest {
                 .orElseThrow();
         session.locks().acquire(LockRequest.exclusive("keyboard-2", MINUTE));
 
+        browser.press(Browser.TAB.repeat(2));
+        assertThat(focused()).isEqualTo("to-locks");
+        browser.press(Browser.ENTER);
+        await().atMost(JarProcess.PATIENCE).until(() -> focused().equals("locks-title"));
         browser.press(Browser.TAB);
         assertThat(focused()).isEqualTo("locks-prefix");
         browser.press("keyboard-");
@@ -271,20 +300,11 @@ class ConsoleTest {
         assertThat(focused()).isEqualTo("lock-close");
         browser.press(Browser.ENTER);
         assertThat(focused()).isEqualTo("keyboard-2");
-        browser.press(Browser.TAB);
-        assertThat(focused()).isEqualTo("services-prefix");
-        browser.press("no such service");
-        browser.awaitText("#services .note", "There are no services with this prefix."::equals);
-        browser.press(Browser.TAB.repeat(2));
-        assertThat(focused()).isEqualTo("groups-prefix");
-        browser.press("none");
-        browser.awaitText("#groups .note", "There are no groups with this prefix."::equals);
-        browser.press(Browser.TAB.repeat(2));
-        assertThat(focused()).isEqualTo("sagas-prefix");
-        browser.press("none");
-        browser.awaitText("#sagas .note", "There are no sagas in flight with this prefix."::equals);
-        browser.press(Browser.TAB.repeat(2));
-        assertThat(focused()).isEqualTo("keys-prefix");
+        for (String view : List.of("services", "groups", "sagas", "keys")) {
+            browser.navigate("#to-" + view);
+            browser.press(Browser.TAB + "no such name");
+            browser.awaitText("#" + view + " .note", text -> text.matches("There are no .* with this prefix\\."));
+        }
     }
 
     /** The id of the element with the focus, or else its text. */
@@ -299,101 +319,33 @@ class ConsoleTest {
         session.locks().acquire(LockRequest.exclusive(name, MINUTE));
         session.services().register(ServiceInstance.of(name, name, "10.0.0.9", 1));
         session.keyValues().put(name, name);
-        browser.resize(360, 20_000);
-        for (String part : List.of("#locks", "#services", "#keys")) {
-            browser.awaitText(part + " tbody", text -> text.contains(name));
-        }
-        browser.run("document.querySelector('#locks tbody button').click()");
-        browser.awaitText("#lock tbody", text -> text.contains("holds it"));
-        browser.click("#services", name);
-        awaitAll("#instance", "Weight");
         session.keyValues().put(name, name + "!");
-        browser.click("#keys", name);
+        String abridged = name.substring(0, 50) + "…" + "x".repeat(50);
+        browser.resize(360, 700);
+        assertNoHorizontalScrolling();
+        browser.navigate("#to-locks");
+        browser.click("#locks", abridged);
+        browser.awaitAll("#lock", name, "holds it");
+        assertNoHorizontalScrolling();
+        browser.navigate("#to-services");
+        browser.click("#services", abridged);
+        browser.awaitAll("#instance", "Weight");
+        assertNoHorizontalScrolling();
+        browser.navigate("#to-keys");
+        browser.click("#keys", abridged);
         browser.click("#key", "Edit");
-        awaitAll("#key-diff", "!");
+        browser.awaitAll("#key-diff", "!");
+        assertNoHorizontalScrolling();
+    }
 
+    private static void assertNoHorizontalScrolling() {
         // The heads of the tables are there for screen readers only.
         assertThat(browser.run("return [...document.querySelectorAll('body *')].filter(e => !e.closest('thead'))"
                         + ".filter(e => e.getBoundingClientRect().right > 360 || e.scrollWidth > e.clientWidth && e.clientWidth > 0)"
                         + ".map(e => e.outerHTML)"))
                 .isEqualTo(List.of());
-        assertThat(browser.run("return document.documentElement.scrollWidth")).isEqualTo(360);
-    }
-
-    @Test
-    @Tag("full")
-    void aNodeWithoutALeaderSaysWhatIsMissingAndWhatToDo(@TempDir Path data) {
-        // The election timeout is longer than the delays of a busy machine, so the leader stays.
-        try (Monitoring port = HttpPorts.open(data, HttpApi.API);
-                LocalCluster cluster = LocalCluster.start(3, each -> each.electionTimeout(Duration.ofSeconds(3)))) {
-            String leader = cluster.awaitLeader(JarProcess.PATIENCE);
-            List<String> missing =
-                    cluster.ids().stream().filter(id -> !id.equals(leader)).toList();
-            port.show(cluster.node(leader));
-            try (StateClient client = cluster.node(leader).withoutSession(SessionOptions.defaults())) {
-                client.keyValues().put("still", "there");
-                client.registerServiceAsync(ServiceInstance.of("shop", "1", "10.0.0.9", 1), Duration.ofHours(1))
-                        .join();
-                client.acquireLockAsync(LockRequest.exclusive("job", Duration.ofHours(1)), Optional.empty())
-                        .join();
-            }
-            browser.visit(pageOf(port) + "#lock=job&instance=shop&instance=1");
-            awaitAll("#lock", "holds it");
-            awaitAll("#instance", "healthy");
-            assertHeadline("good", "Healthy: " + leader + " leads, 3 of 3 voters work, and the cluster survives 1");
-            cluster.stop(missing.get(0));
-            assertHeadline("bad", "Not healthy: " + leader + " leads, 2 of 3 voters work, and the cluster stops if");
-            cluster.stop(missing.get(1));
-
-            browser.awaitText("#summary", "There is no leader"::equals);
-            assertHeadline("bad", "Not healthy: there is no leader");
-            browser.awaitText(
-                    "#advice",
-                    text -> text.matches(
-                            "There is no connection to " + missing.get(0) + " \\(127.*\\) and " + missing.get(1)
-                                    + " \\(127.*\\)\\. 2 of the 3 voters must run .* Start the missing nodes.*"));
-            browser.awaitText("#keys tbody", text -> text.contains("there"));
-            browser.awaitText("#leaders .note", text -> text.startsWith("There has been no leader for"));
-            for (String part : List.of("#locks", "#lock", "#services", "#instance", "#groups", "#sagas", "#keys")) {
-                assertOld(part);
-            }
-            assertThat(browser.text("#members .age")).isEmpty();
-            assertThat(browser.run("return document.title")).asString().startsWith("No leader");
-
-            // The reads that would wait for a leader end, also while the header is out of view.
-            browser.requests();
-            browser.resize(1280, 400);
-            browser.run("document.querySelector('#lock').scrollIntoView()");
-            String before = browser.text("#details");
-            browser.awaitText("#details", text -> !text.equals(before));
-            assertThat(browser.requests()).noneMatch(url -> url.matches(".*/v1/(lock|partition|saga).*"));
-            assertThat(browser.text("#banner")).contains("has no leader");
-            assertThat(browser.isInView("#banner")).isTrue();
-        }
-        visit();
-    }
-
-    private static void assertOld(String part) {
-        browser.awaitText(part + " .age", text -> text.startsWith("Not confirmed for at least"));
-        assertThat(browser.run("const part = document.querySelector('" + part
-                        + "'); return [...part.querySelectorAll('td.good')]"
-                        + ".every(cell => getComputedStyle(cell).color === getComputedStyle(part).color)"))
-                .isEqualTo(true);
-    }
-
-    @Test
-    @Tag("full")
-    void thePageOfANodeThatHasStoppedIsOldUntilItRespondsAgain() {
-        browser.awaitText("#health", text -> text.startsWith("Healthy"));
-        awaitAll("#members", "connected");
-        browser.run("window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('Failed to fetch'))");
-        awaitAll("#banner", "The node does not respond");
-        assertOld("#cluster");
-        assertOld("#members");
-        assertThat(browser.run("return document.title")).isEqualTo("No response – Balsa shop");
-
-        browser.run("window.fetch = realFetch");
-        browser.awaitText("#page", text -> !text.contains("Not confirmed") && !text.contains("does not respond"));
+        assertThat((Integer) browser.run("return document.documentElement.scrollWidth"))
+                .isLessThanOrEqualTo(360);
     }
 
     @Test
@@ -406,19 +358,20 @@ class ConsoleTest {
                                     .withStatus(i == 333 ? ServiceStatus.UNHEALTHY : ServiceStatus.HEALTHY)))
                     .toList()
                     .forEach(CompletableFuture::join);
+            browser.navigate("#to-services");
             browser.fill("#services-prefix", "paged-");
             browser.awaitText("#services tbody", text -> text.startsWith("paged-100") && text.contains("paged-199"));
             browser.click("#services", "Next page");
-            awaitAll("#services", "paged-200", "paged-299", "Page 2.");
+            browser.awaitAll("#services", "paged-200", "paged-299", "Page 2.");
             browser.run("document.querySelector('#services-urgent').click()");
             browser.awaitText("#services tbody", text -> text.matches("paged-333\t[^\n]*unhealthy[^\n]*\\s*"));
             browser.click("#services", "i333");
 
             browser.reload();
-            awaitAll("#instance", "Instance paged-333/i333", "unhealthy");
+            browser.awaitAll("#instance", "Instance paged-333/i333", "unhealthy");
             browser.awaitText("#services tbody", text -> text.startsWith("paged-333"));
             browser.fill("#services-prefix", "paged-1");
-            awaitAll("#services .note", "There are no unhealthy instances with this prefix.");
+            browser.awaitAll("#services .note", "There are no unhealthy instances with this prefix.");
         }
     }
 
@@ -428,6 +381,7 @@ class ConsoleTest {
         String name = "wide-" + "x".repeat(400);
         session.services().register(ServiceInstance.of(name, "i1", "10.0.0.9", 8080));
         browser.resize(760, 20_000);
+        browser.navigate("#to-services");
         browser.fill("#services-prefix", "wide-");
         browser.awaitText("#services tbody", text -> text.startsWith(name));
         assertThat(browser.run("return [...document.querySelector('#services tbody tr').cells]"
@@ -438,29 +392,6 @@ class ConsoleTest {
         assertThat(browser.run(
                         "const list = document.querySelector('#services'); return list.scrollWidth - list.clientWidth"))
                 .isEqualTo(0);
-    }
-
-    @Test
-    @Tag("full")
-    void aWorkerWithoutALeaderClaimsNothingAboutTheCluster(@TempDir Path data) {
-        String first = "127.0.0.1:" + LocalPorts.free();
-        String second = "127.0.0.1:" + LocalPorts.free();
-        Function<String, CoordinationNode> start = id -> CoordinationNode.builder(id)
-                .member("v1", first)
-                .worker("w1", second)
-                .inMemory()
-                .start();
-        try (Monitoring port = HttpPorts.open(data, HttpApi.API);
-                CoordinationNode worker = start.apply("w1")) {
-            try (CoordinationNode voter = start.apply("v1")) {
-                voter.awaitReady(JarProcess.PATIENCE);
-                worker.awaitReady(JarProcess.PATIENCE);
-            }
-            port.show(worker);
-            browser.visit(pageOf(port));
-            awaitAll("#banner", "It does not vote, so the cluster may still work");
-        }
-        visit();
     }
 
     @Test
@@ -496,30 +427,6 @@ class ConsoleTest {
             browser.visit("about:blank");
         }
         visit();
-    }
-
-    /** The colour belongs to the text, which changes in the same step. */
-    private static void assertHeadline(String style, String beginning) {
-        browser.awaitText("#health", text -> text.startsWith(beginning));
-        assertThat(browser.run("return document.querySelector('#health').className"))
-                .isEqualTo(style);
-    }
-
-    @Test
-    @Tag("full")
-    void partsOutOfViewSendNoRequests() {
-        browser.resize(1280, 60);
-        browser.visit(pageOf(monitoring));
-        String first = browser.text("#details");
-        browser.awaitText("#details", text -> !text.equals(first));
-        browser.requests();
-        String second = browser.text("#details");
-        browser.awaitText("#details", text -> !text.equals(second));
-        assertThat(browser.requests())
-                .contains(pageOf(monitoring) + "v1/status")
-                .noneMatch(url -> url.matches(".*/v1/(members|locks|services|keys|leaders).*"));
-        browser.resize(1280, 20_000);
-        browser.awaitText("#leaders tbody", text -> text.contains("n1"));
     }
 
     @Test

@@ -84,7 +84,8 @@ class HttpApiTest {
         assertThat(page("/console.js").body())
                 .contains("textContent")
                 .doesNotContain("innerHTML", "insertAdjacentHTML");
-        for (String script : List.of("cluster", "details", "diff", "editor", "keys", "lists", "user", "value")) {
+        for (String script :
+                List.of("cluster", "details", "diff", "editor", "keys", "lists", "parts", "user", "value", "views")) {
             assertThat(page("/console-" + script + ".js").body())
                     .contains("'use strict'")
                     .doesNotContain("innerHTML", "insertAdjacentHTML");

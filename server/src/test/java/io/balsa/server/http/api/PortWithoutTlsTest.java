@@ -48,7 +48,7 @@ class PortWithoutTlsTest {
     void theConsoleSaysWhyItShowsNoValues() {
         try (Browser browser = Browser.start(directory)) {
             browser.resize(1280, 20_000);
-            browser.visit("http://" + port.addresses().get(0) + "/");
+            browser.visit("http://" + port.addresses().get(0) + "/#keys");
             browser.awaitText(
                     "#keys .failure", text -> text.startsWith("This could not be read: this port has no TLS"));
         }

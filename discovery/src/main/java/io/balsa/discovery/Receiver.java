@@ -10,6 +10,7 @@ import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.ServiceWatch;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Passes the updates of a {@link ServiceCopy} to one listener. Only a limited number of changes waits for a slow listener. Beyond
@@ -22,6 +23,12 @@ final class Receiver implements ServiceWatch {
 
     /** The demand of a listener that takes all updates. */
     static final long UNLIMITED = Long.MAX_VALUE;
+
+    /**
+     * A listener that took longer for its last update gets a task of its own, so that no other listener waits behind
+     * it.
+     */
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final ServiceCopy copy;
     private final UpdateListener listener;
@@ -46,6 +53,7 @@ final class Receiver implements ServiceWatch {
 
     private RequestException end;
     private volatile long index;
+    private volatile boolean isSlow;
 
     /** @param demand how many updates the listener takes for now */
     Receiver(
@@ -68,8 +76,12 @@ final class Receiver implements ServiceWatch {
         return index;
     }
 
-    /** Adds the next update. Called with the copy's lock, so the order is right. */
-    synchronized void offer(ServiceUpdate update) {
+    /**
+     * Adds the next update. Called with the copy's lock, so the order is right.
+     *
+     * @param batch takes the task that delivers it, unless the listener is slow
+     */
+    synchronized void offer(ServiceUpdate update, Executor batch) {
         if (isClosed || end != null) {
             return;
         }
@@ -81,7 +93,7 @@ final class Receiver implements ServiceWatch {
         } else {
             waiting.add(update);
         }
-        run();
+        run(isSlow ? threads : batch);
     }
 
     /** Increases the number of updates that the listener takes. */
@@ -107,16 +119,22 @@ final class Receiver implements ServiceWatch {
     }
 
     private void run() {
+        run(threads);
+    }
+
+    private void run(Executor executor) {
         if (!isRunning && !isClosed && !isBackingOff) {
             isRunning = true;
-            threads.execute(this::deliver);
+            executor.execute(this::deliver);
         }
     }
 
     private void deliver() {
         try {
             for (ServiceUpdate update = next(); update != null; update = next()) {
+                long beganNanos = System.nanoTime();
                 listener.onUpdate(update);
+                isSlow = System.nanoTime() - beganNanos > SLOW_NANOS;
                 index = update.index();
             }
         } catch (RuntimeException | Error failure) {

@@ -51,7 +51,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         threads = new ApplicationThreads("balsa-discovery-" + backend.name());
         registrations = new Registrations(backend, timer);
         saved = SavedLists.open(options.savedLists(), timer, threads);
-        copies = new ServiceCopies(backend, timer, options, saved);
+        copies = new ServiceCopies(backend, timer, threads, options, saved);
         permissions = new PermissionProbes(backend, timer);
         // A session's client keeps the standby thread itself.
         releaseStandby = backend instanceof NativeRegistry ? () -> {} : ThreadShortage.prepare();

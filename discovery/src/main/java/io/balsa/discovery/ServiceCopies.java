@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,6 +21,7 @@ final class ServiceCopies {
 
     private final RegistryBackend backend;
     private final ThreadTimer timer;
+    private final Executor threads;
     private final Duration idleTime;
     private final SavedLists saved;
     /** The copies by service name, for lookups without allocation. */
@@ -28,9 +30,11 @@ final class ServiceCopies {
     private final Map<ServiceSelection, Kept> kept = new ConcurrentHashMap<>();
     private boolean isClosed;
 
-    ServiceCopies(RegistryBackend backend, ThreadTimer timer, DiscoveryOptions options, SavedLists saved) {
+    ServiceCopies(
+            RegistryBackend backend, ThreadTimer timer, Executor threads, DiscoveryOptions options, SavedLists saved) {
         this.backend = backend;
         this.timer = timer;
+        this.threads = threads;
         this.idleTime = options.idleTime();
         this.saved = saved;
         sweepLater();
@@ -63,7 +67,7 @@ final class ServiceCopies {
         if (present != null) {
             present.watch().close();
         }
-        ServiceCopy copy = new ServiceCopy(selection, backend.name(), saved);
+        ServiceCopy copy = new ServiceCopy(selection, backend.name(), saved, threads);
         Optional<InstanceList> earlier = saved.find(selection);
         kept.put(selection, new Kept(copy, backend.watch(selection, copy)));
         if (selection.kind() == ServiceSelection.Kind.SERVICE) {

@@ -7,6 +7,7 @@ import io.balsa.discovery.ServiceUpdate.Reason;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.BatchingExecutor;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** A local copy of some services of the registry. One watch keeps it up to date, for all callers in this process. */
 final class ServiceCopy implements RegistryListener {
@@ -41,6 +43,7 @@ final class ServiceCopy implements RegistryListener {
     // Guarded by this.
     private TreeMap<Key, ServiceInstance> instances = new TreeMap<>();
     private final List<Receiver> receivers = new ArrayList<>();
+    private final BatchingExecutor deliveries;
     private long index;
     private boolean isListed;
     private boolean isClosed;
@@ -54,10 +57,11 @@ final class ServiceCopy implements RegistryListener {
 
     private volatile boolean isUsed = true;
 
-    ServiceCopy(ServiceSelection selection, String registry, SavedLists saved) {
+    ServiceCopy(ServiceSelection selection, String registry, SavedLists saved, Executor threads) {
         this.selection = selection;
         this.registry = registry;
         this.saved = saved;
+        this.deliveries = new BatchingExecutor(threads);
     }
 
     ServiceSelection selection() {
@@ -97,7 +101,7 @@ final class ServiceCopy implements RegistryListener {
         }
         receivers.add(receiver);
         if (first.isDone()) {
-            receiver.offer(new Listed(renewed(), isListed ? Reason.FIRST : Reason.SAVED, 0));
+            receiver.offer(new Listed(renewed(), isListed ? Reason.FIRST : Reason.SAVED, 0), deliveries);
         }
         return true;
     }
@@ -194,8 +198,18 @@ final class ServiceCopy implements RegistryListener {
         current = null;
     }
 
+    /**
+     * One task calls all listeners, since waking a thread costs more than most of them do. It is split if one blocks.
+     */
     private void tell(ServiceUpdate update) {
-        receivers.forEach(receiver -> receiver.offer(update));
+        List<Runnable> tasks = new ArrayList<>(receivers.size());
+        Executor batch = tasks::add;
+        try {
+            receivers.forEach(receiver -> receiver.offer(update, batch));
+        } finally {
+            // A receiver whose task never runs would get no further update.
+            deliveries.executeAll(tasks);
+        }
     }
 
     @Override

@@ -308,6 +308,30 @@ public abstract class ServiceDiscoveryContract extends ContractSuite<ServiceDisc
     }
 
     @Test
+    void goesOnBesideListenersThatBlockOrThrow() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        two.watch(name, update -> {
+            if (!(update instanceof Listed)) {
+                throw new IllegalStateException("a defect of a listener");
+            }
+        });
+        two.watch(name, update -> {
+            if (!(update instanceof Listed)) {
+                release.join();
+            }
+        });
+        try {
+            Updates updates = watch(two);
+            one.register(instance);
+            awaitState(updates, instance);
+            one.deregister(name, instance.id());
+            awaitState(updates);
+        } finally {
+            release.complete(null);
+        }
+    }
+
+    @Test
     void publishesAsMuchAsIsAskedFor() {
         Updates updates = new Updates();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.client;
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.port.TaskLoop;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -31,7 +32,9 @@ public final class BatchingExecutor implements Executor {
     /** The time of fewer tasks says little, since their thread may have waited for a processor. */
     private static final int TIMED_TASKS = 8;
 
+    /** Null if all batches come from {@link #executeAll}. */
     private final TaskLoop loop;
+
     private final Consumer<Runnable> early;
     private final Executor target;
     private final Timer timer;
@@ -51,6 +54,11 @@ public final class BatchingExecutor implements Executor {
     private final AtomicLong claimed = new AtomicLong();
 
     private final AtomicBoolean isWatched = new AtomicBoolean();
+
+    /** For a source that has no loop, and passes its batches to {@link #executeAll}. */
+    public BatchingExecutor(Executor target) {
+        this(null, target);
+    }
 
     /** @param loop collects tasks from its own thread; tasks from other threads are passed on at once */
     public BatchingExecutor(TaskLoop loop, Executor target) {
@@ -80,7 +88,7 @@ public final class BatchingExecutor implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        if (!loop.isCurrent()) {
+        if (loop == null || !loop.isCurrent()) {
             target.execute(task);
             return;
         }
@@ -93,6 +101,20 @@ public final class BatchingExecutor implements Executor {
             } catch (RuntimeException | Error hasEnded) {
                 handOn();
             }
+        }
+    }
+
+    /**
+     * Passes on tasks as one batch. The caller takes the place of the loop's thread, so one lock must guard all calls.
+     */
+    public void executeAll(List<Runnable> batch) {
+        try {
+            for (Runnable task : batch) {
+                tasks.add(task);
+                gathered++;
+            }
+        } finally {
+            handOn();
         }
     }
 

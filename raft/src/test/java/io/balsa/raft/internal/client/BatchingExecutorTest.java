@@ -80,6 +80,19 @@ class BatchingExecutorTest {
     }
 
     @Test
+    void aListOfTasksIsOneBatchThatIsSplitIfItWaits() {
+        executor.executeAll(List.of());
+        assertThat(handedOn).isEmpty();
+
+        executor.executeAll(List.of(() -> ran.add("first"), () -> ran.add("second")));
+        assertThat(handedOn).hasSize(1);
+
+        timer.advance(10);
+        assertThat(runHandedOn()).isEqualTo(3);
+        assertThat(ran).containsExactly("first", "second");
+    }
+
+    @Test
     void theTasksOfANetworkReadArePassedOnAfterItAsOne() {
         add("first", "second");
         assertThat(handedOn).isEmpty();

@@ -265,8 +265,7 @@ public final class ServerCluster implements AutoCloseable {
 
     /** Opens a session as soon as the servers take one. */
     public Session connect() throws IOException {
-        SessionOptions.Builder options =
-                SessionOptions.builder().requestTimeout(REQUEST_TIMEOUT).ttl(SESSION_TTL);
+        SessionOptions.Builder options = sessionOptions();
         if (secured) {
             options.tls(TlsOptions.of(pem("client"), pem("client-key"), pem("authority")))
                     .credentials(Credentials.password(USER, password));
@@ -276,6 +275,11 @@ public final class ServerCluster implements AutoCloseable {
         } catch (RequestException e) {
             throw new IllegalStateException("no session with the servers, which say:\n" + servers.outputs(), e);
         }
+    }
+
+    /** The timeouts of a benchmark's session, which outlast an overload. */
+    public static SessionOptions.Builder sessionOptions() {
+        return SessionOptions.builder().requestTimeout(REQUEST_TIMEOUT).ttl(SESSION_TTL);
     }
 
     @Override

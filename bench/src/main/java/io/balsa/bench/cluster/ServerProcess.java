@@ -14,7 +14,16 @@ import java.util.stream.Stream;
  * input, which this JVM holds open, and then kills the server. A line of input names another signal to send.
  */
 public final class ServerProcess implements AutoCloseable {
-    private static final String SHELL = "\"$@\" & read -r signal; kill -s \"${signal:-KILL}\" $!; wait";
+    /** Ctrl-C and a closed terminal signal the shell too, which must stay until it has killed the server. */
+    private static final String SHELL =
+            "\"$@\" & trap '' INT HUP TERM; read -r signal; kill -s \"${signal:-KILL}\" $!; wait";
+
+    /**
+     * A background job leads no process group, so {@code setsid} does not fork, and the shell above knows the right
+     * process.
+     */
+    private static final String IN_OWN_SESSION = "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
+
     private static final long END_SECONDS = 30;
 
     private final Process shell;
@@ -42,6 +51,16 @@ public final class ServerProcess implements AutoCloseable {
                         .start(),
                 command,
                 log);
+    }
+
+    /**
+     * Like {@link #start}, in a session of its own if {@code setsid} is installed. Linux's autogroup feature gives each
+     * session an equal share of the CPUs, however many threads it has.
+     */
+    public static ServerProcess startInOwnSession(List<String> command, Path log) throws IOException {
+        List<String> wrapped = new ArrayList<>(List.of("sh", "-c", IN_OWN_SESSION, "sh"));
+        wrapped.addAll(command);
+        return start(wrapped, log);
     }
 
     /** The command for a JVM with the class path of this one. */

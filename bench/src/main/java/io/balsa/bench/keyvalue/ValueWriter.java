@@ -1,5 +1,6 @@
 package io.balsa.bench.keyvalue;
 
+import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
@@ -24,6 +25,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** A client that writes and reads values under keys, over one connection. */
 public interface ValueWriter extends AutoCloseable {
+    /** A TTL that outlasts any overload. */
+    Duration LONG_TTL = Duration.ofMinutes(10);
+
     /** Starts to write a value, and does not wait. */
     void put(String key, byte[] value, ReplicationGroup.Completion completion);
 
@@ -61,17 +65,29 @@ public interface ValueWriter extends AutoCloseable {
      * @throws IllegalArgumentException if this backend is not measured
      */
     static ValueWriter connect(Backend backend, LockService servers) throws IOException {
-        return connect(backend, servers, Duration.ofMinutes(10));
-    }
-
-    /** The same with a TTL for ZooKeeper's session and etcd's lease, to which their locks belong. */
-    static ValueWriter connect(Backend backend, LockService servers, Duration ttl) throws IOException {
         return switch (backend) {
             case NATIVE, EMBEDDED, EMBEDDED_FOLLOWER, SECURED -> new Balsa(servers.session());
-            case REDIS, THREE_REDIS -> Redis.connect(servers.address());
-            case ETCD -> EtcdWriter.connect(servers.address(), ttl);
-            case ZOOKEEPER -> ZooKeeperWriter.connect(servers.address(), ttl);
-            default -> throw new IllegalArgumentException("values are not written at " + backend);
+            default -> connect(backend, servers.address(), LONG_TTL);
+        };
+    }
+
+    /**
+     * Connects by the address alone, as another process must.
+     *
+     * @param ttl for ZooKeeper's session and etcd's lease, to which their locks belong
+     * @throws IllegalArgumentException if this backend is not measured, or needs more than an address
+     */
+    static ValueWriter connect(Backend backend, String address, Duration ttl) throws IOException {
+        return switch (backend) {
+            case NATIVE ->
+                new Balsa(
+                        Session.connect(address, ServerCluster.sessionOptions().build()));
+            case REDIS, THREE_REDIS -> Redis.connect(address);
+            case ETCD -> EtcdWriter.connect(address, ttl);
+            case ZOOKEEPER -> ZooKeeperWriter.connect(address, ttl);
+            default ->
+                throw new IllegalArgumentException(
+                        "this benchmark writes no values at " + backend + "; use NATIVE, ETCD or ZOOKEEPER");
         };
     }
 

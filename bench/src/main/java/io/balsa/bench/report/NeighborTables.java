@@ -3,6 +3,7 @@ package io.balsa.bench.report;
 import io.balsa.bench.NeighborsBenchmark;
 import io.balsa.bench.report.Figures.Cell;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,12 @@ final class NeighborTables {
     /** The start of a product's fact, which the harness records from the installed program or the bundled library. */
     private static final Pattern VERSION = Pattern.compile("Version (\\d+(\\.\\d+)+)");
 
+    /** A failure of Balsa is worse than any latency. Its own median decides only if no other product was measured. */
+    private static final Comparator<Map<String, Cell>> BEST_FIRST = Comparator.comparing(
+                    (Map<String, Cell> row) -> hasFailed(balsa(row)))
+            .thenComparingDouble(NeighborTables::ratio)
+            .thenComparingDouble(row -> balsa(row).mean("p50"));
+
     private NeighborTables() {}
 
     /** All rows: one table for the quiet client, and one for its neighbors. */
@@ -28,14 +35,45 @@ final class NeighborTables {
                         .markdown(aligned);
     }
 
-    /** Only the two extremes: the row without neighbors, and the last row, which has the heaviest ones. */
+    /** The row without neighbors, and of the others those in which Balsa does best and worst. */
     static String plain(Figures figures, Map<String, String> facts) {
-        String last =
-                figures.rows.keySet().stream().reduce((first, second) -> second).orElseThrow();
-        Map<String, Map<String, Cell>> extremes = new LinkedHashMap<>(figures.rows);
-        extremes.keySet().removeIf(row -> !row.contains(BASELINE) && !row.equals(last));
-        return table(extremes, facts, "A quiet client's put, p50 in ms", cell -> quiet(cell, false))
+        Map<String, Map<String, Cell>> shown = new LinkedHashMap<>(figures.rows);
+        shown.keySet().removeIf(row -> !row.contains(BASELINE));
+        List<String> ranked = figures.rows.keySet().stream()
+                .filter(row -> !row.contains(BASELINE))
+                .sorted(Comparator.comparing(figures.rows::get, BEST_FIRST))
+                .toList();
+        if (ranked.size() == 1) {
+            shown.put(ranked.get(0), figures.rows.get(ranked.get(0)));
+        } else if (ranked.size() > 1) {
+            String best = ranked.get(0);
+            String worst = ranked.get(ranked.size() - 1);
+            shown.put(best + " (Balsa's best)", figures.rows.get(best));
+            shown.put(worst + " (Balsa's worst)", figures.rows.get(worst));
+        }
+        return table(shown, facts, "A quiet client's put, p50 in ms", cell -> quiet(cell, false))
                 .markdown(false);
+    }
+
+    private static Cell balsa(Map<String, Cell> row) {
+        return row.getOrDefault(Figures.BALSA, new Cell());
+    }
+
+    private static boolean hasFailed(Cell cell) {
+        return Double.isNaN(cell.mean("p50"))
+                || cell.mean(NeighborsBenchmark.LOST) > 0
+                || !cell.rounds(NeighborsBenchmark.FAILED).isEmpty();
+    }
+
+    /** Balsa's median divided by that of the fastest other product; 0 if no other has one. */
+    private static double ratio(Map<String, Cell> row) {
+        double fastest = row.entrySet().stream()
+                .filter(column -> !column.getKey().equals(Figures.BALSA))
+                .mapToDouble(column -> column.getValue().mean("p50"))
+                .filter(Double::isFinite)
+                .min()
+                .orElse(Double.POSITIVE_INFINITY);
+        return balsa(row).mean("p50") / fastest;
     }
 
     private static Table table(

@@ -26,9 +26,12 @@ class NeighborsPagesTest {
     private Path directory;
 
     @Test
-    void readmeHasTheRowsWithoutNeighborsAndWithTheHeaviest() throws IOException {
+    void readmeHasTheRowsWithoutNeighborsAndTheBestAndWorstWithThem() throws IOException {
         assertThat(publish("README.md", "balsa").lines().filter(line -> line.endsWith("| 2 |")))
-                .containsExactly("| without neighbors | 2 |", "| beside 2 writers of 100 KB values at 50 Mbps | 2 |");
+                .containsExactly(
+                        "| without neighbors | 2 |",
+                        "| beside 50 sessions with 64 small puts each (Balsa's best) | 2 |",
+                        "| beside 2 writers of 100 KB values at 50 Mbps (Balsa's worst) | 2 |");
     }
 
     @ParameterizedTest

@@ -190,7 +190,7 @@ class ReportTest {
     }
 
     @Test
-    void theManualGetsAllNeighborsAndReadmeTheHeaviest() throws IOException {
+    void theManualGetsAllNeighborsAndReadmeTheirMedians() throws IOException {
         Figures beside = new Figures();
         Figures.Cell light = beside.cell("put, 125 per second, beside one", "balsa");
         light.put("p50", 1, 2000, "us");
@@ -214,10 +214,47 @@ class ReportTest {
         neighbors.publish(manual);
 
         String row = "| beside writers | 60 | 60, **lock lost** in 1 of 2 rounds |";
-        assertThat(readme).content().contains(row).doesNotContain("beside one");
+        assertThat(readme)
+                .content()
+                .contains(row.replace("writers", "writers (Balsa's worst)"), "| beside one (Balsa's best) | 2 |");
         assertThat(manual).content().contains("| beside one | 2 / 9 |   |", row, "| beside writers | 58 | 58 |");
         assertThat(details).hasContent("# Tables");
         assertThat(neighbors.text(false)).containsPattern("p99 in ms \\| +Balsa \\| +before \\|");
+    }
+
+    /** Each of the rows a, b and c has the medians of Balsa, etcd and ZooKeeper. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    7 180 5 | 60 228 156 | 55 4120 4930 | c | a
+                    7 180 18 | 29 28 28 | 55 4120 4930 | c | b
+                    7 180 5 | 60 61 9000 | 55 110 110 | c | a
+                    7 - - | 60 - - | 55 - - | a | b
+                    7 9 9 | 60 - - | 55 50 50 | b | c
+                    7 9 5 | - 9 9 | 55 110 110 | c | b
+                    7 9 5 | 8 9 9 | lost 4120 4930 | b | c
+                    """)
+    void readmeHasBalsasBestAndWorstRowAgainstTheFastestOther(String a, String b, String c, String best, String worst) {
+        Figures beside = new Figures();
+        List<String> columns = List.of("balsa", "etcd", "zookeeper");
+        Map.of("a", a, "b", b, "c", c).forEach((row, medians) -> {
+            for (int i = 0; i < columns.size(); i++) {
+                Figures.Cell cell = beside.cell(row, columns.get(i));
+                String median = medians.split(" ", -1)[i];
+                if (median.equals("-")) {
+                    cell.put(Figures.FAILED, 1, 1, "");
+                } else {
+                    cell.put("p50", 1, median.equals("lost") ? 1 : Double.parseDouble(median), "us");
+                    cell.put(NeighborsBenchmark.LOST, 1, median.equals("lost") ? 1 : 0, "");
+                }
+            }
+        });
+
+        assertThat(NeighborTables.plain(beside, Map.of()).lines().filter(line -> line.matches("\\| [abc] .*")))
+                .map(line -> line.split(" \\|", -1)[0])
+                .containsExactly("| " + best + " (Balsa's best)", "| " + worst + " (Balsa's worst)");
     }
 
     @ParameterizedTest

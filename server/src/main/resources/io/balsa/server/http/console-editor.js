@@ -13,12 +13,17 @@
 function setDraft(key, draft) {
   key.draft = draft && {revision: draft.base?.revision, unresolved: [], ...draft};
   element('key-text').hidden = Boolean(draft?.isDelete);
-  element('key-text').value = draft?.text ?? '';
-  element('key-new-name').value = draft?.proposedName ?? '';
+  replaceInput('key-text', draft?.text ?? '');
+  replaceInput('key-new-name', draft?.proposedName ?? '');
   show(element('key-save'), draft?.isDelete ? 'Delete this key' : 'Save');
   showEditor(key);
   showStatus('');
   showProblem('');
+}
+
+// Setting the value would keep the input's undo history, which has the text of another key, and perhaps of another user.
+function replaceInput(id, value) {
+  element(id).replaceWith(Object.assign(element(id).cloneNode(), {value}));
 }
 
 function showEditor(key) {
@@ -253,7 +258,7 @@ element('key-cancel').addEventListener('click', () => {
   else element('key-title').focus();
 });
 
-element('key-text').addEventListener('input', showUnsaved);
+element('key-editor').addEventListener('input', showUnsaved);
 
 // The editor has no box while it is closed or in another view.
 document.addEventListener('signin', () => {

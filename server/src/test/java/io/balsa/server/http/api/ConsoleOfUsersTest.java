@@ -166,6 +166,26 @@ class ConsoleOfUsersTest {
 
     @Test
     @SuppressWarnings("try")
+    void undoBringsBackNothingOfAnotherUser() {
+        application.users().add("predecessor", Optional.of("secret"), Set.of(Users.ADMIN), false);
+        try (Monitoring port = visit("predecessor", true)) {
+            browser.click("#keys", "secrets/");
+            browser.click("#keys", "key");
+            browser.click("#key", "Edit");
+            browser.fill("#key-text", "classified");
+            application.users().remove("predecessor");
+            signIn("editor", "secret");
+            browser.click("#keys", "New key");
+            browser.fill("#key-text", "mine");
+            for (int step = 0; step < 3; step++) {
+                browser.run("document.execCommand('undo')");
+                assertThat(browser.value("#key-text")).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try")
     void aChangedPasswordIsNamedAndTheEditorReturnsIntoView() {
         application.users().add("changer", Optional.of("secret"), Set.of(Users.ADMIN), false);
         browser.resize(1280, 420);

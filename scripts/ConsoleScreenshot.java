@@ -62,6 +62,7 @@ final class ConsoleScreenshot {
         payments.services().reportCheckAsync("payments", "payments-1", failing, true, "Connection refused").join();
         orders.locks().acquire(LockRequest.exclusive("jobs/nightly-report", TIMEOUT));
         payments.locks().acquire(LockRequest.exclusive("orders/4711", TIMEOUT));
+        payments.locks().acquireAsync(LockRequest.exclusive("jobs/nightly-report", TIMEOUT).waiting(TIMEOUT));
     }
 
     private static ServiceInstance instance(String service, int number, String address, String version) {
@@ -81,10 +82,10 @@ final class ConsoleScreenshot {
                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
                 "--hide-scrollbars",
                 "--user-data-dir=" + work.resolve("profile"),
-                "--window-size=1000,850",
+                "--window-size=1000,528",
                 "--virtual-time-budget=5000",
                 "--screenshot=" + file,
-                "http://" + console + "/");
+                "http://" + console + "/#lock=jobs/nightly-report");
         if (System.getProperty("user.name").equals("root")) {
             // Chromium does not run as root with its sandbox.
             chromium.command().add("--no-sandbox");

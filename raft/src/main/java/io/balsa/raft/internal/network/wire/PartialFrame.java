@@ -10,8 +10,8 @@ import java.util.List;
  * together, since a client that sends single bytes would otherwise occupy a whole buffer for each. Not thread-safe.
  */
 final class PartialFrame implements FrameDecoder.Partial {
-    /** A piece of at least this size is not copied. */
-    private static final int KEPT_BYTES = 16 << 10;
+    /** A piece of at least this size is not copied. A full record of TLS holds a little less than 16 KiB. */
+    private static final int KEPT_BYTES = 15 << 10;
 
     /** Such a piece must also fill at least 1/4 of its buffer. */
     private static final int KEPT_SHARE = 4;

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.network.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -190,5 +191,42 @@ class TlsBoundedHandlerTest {
 
         assertThat(failures).isEmpty();
         assertThat(receivedBytes).isEqualTo(16 * LIMIT);
+    }
+
+    @Test
+    void aLargeWriteLeavesInFewerBuffersThanItHasRecords() throws IOException {
+        connect("TLSv1.3", true, 1);
+        computeAll();
+
+        client.writeAndFlush(zeros(4 * LIMIT));
+
+        assertThat(client.outboundMessages()).hasSizeLessThan(4);
+        exchange();
+        assertThat(receivedBytes).isEqualTo(4 * LIMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 20_000, LIMIT})
+    void betweenReadsAConnectionKeepsNoHeapAndOnlyItsIncompleteRecord(int readBytes) throws IOException {
+        connect("TLSv1.3", true, 1);
+        computeAll();
+        UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+        server.config().setAllocator(allocator);
+        client.writeAndFlush(zeros(4 * LIMIT));
+        ByteBuf sent = Unpooled.wrappedBuffer(client.outboundMessages().toArray(ByteBuf[]::new));
+        client.outboundMessages().clear();
+
+        while (sent.isReadable()) {
+            int count = Math.min(readBytes, sent.readableBytes());
+            server.writeInbound(allocator.directBuffer(count).writeBytes(sent, count));
+
+            assertThat(allocator.metric().usedHeapMemory()).isZero();
+            assertThat(allocator.metric().usedDirectMemory()).isLessThanOrEqualTo(LIMIT / 2);
+        }
+
+        sent.release();
+        assertThat(failures).isEmpty();
+        assertThat(receivedBytes).isEqualTo(4 * LIMIT);
+        assertThat(allocator.metric().usedDirectMemory()).isZero();
     }
 }

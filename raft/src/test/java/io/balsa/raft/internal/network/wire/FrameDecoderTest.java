@@ -91,6 +91,19 @@ class FrameDecoderTest {
         assertThat(reads).allMatch(read -> read.refCnt() == 0);
     }
 
+    @Test
+    void theContentOfAFullTlsRecordIsNotCopied() {
+        int recordBytes = 16_367;
+        read(frames(100_000), 0, FrameDecoder.LENGTH_BYTES);
+        ByteBuf record = Unpooled.buffer(recordBytes).writeZero(recordBytes);
+
+        channel.writeInbound(record);
+
+        assertThat(record.refCnt()).isOne();
+        channel.finishAndReleaseAll();
+        assertThat(record.refCnt()).isZero();
+    }
+
     private static byte[] frames(int... sizes) {
         ByteArrayOutputStream stream = new ByteArrayOutputStream();
         for (int size : sizes) {

@@ -83,7 +83,11 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
         context.writeAndFlush(Frames.encode(context.alloc(), hello));
         deadline = context.executor()
                 .schedule(
-                        () -> fail(context, SLOW, "no answer to the handshake within " + timeoutMillis + " ms"),
+                        () -> fail(
+                                context,
+                                SLOW,
+                                "no answer to the handshake within " + timeoutMillis
+                                        + " ms; it may be paused, or busy with too many other handshakes"),
                         timeoutMillis,
                         TimeUnit.MILLISECONDS);
         context.fireChannelActive();

@@ -14,7 +14,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.AttributeKey;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -33,32 +32,39 @@ public final class Listener {
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
-    /** Of each connection that counts for the limit of its port. */
-    private static final AttributeKey<Listener> COUNTED_BY = AttributeKey.valueOf(Listener.class, "COUNTED_BY");
-
     private final NetworkThreads threads;
     private final ChannelGroup connections;
-    private final int maxConnections;
+    private final ConnectionSlots slots;
     private volatile Channel server;
-    // Guarded by this.
-    private int counted;
 
-    private Listener(NetworkThreads threads, int maxConnections) {
+    private Listener(NetworkThreads threads, int maxConnections, int maxSilent) {
         this.threads = threads;
         this.connections = new DefaultChannelGroup(threads.nextLoop(), true);
-        this.maxConnections = maxConnections;
+        this.slots = new ConnectionSlots(
+                maxConnections, maxSilent, accepts -> server.config().setAutoRead(accepts));
+    }
+
+    /** Opens a port whose limit also counts the connections that have sent nothing. */
+    public static Listener open(
+            NetworkThreads threads, HostAndPort bind, int maxConnections, Consumer<SocketChannel> initializer) {
+        return open(threads, bind, maxConnections, 0, initializer);
     }
 
     /**
      * Opens a port. Connections wait in the kernel until {@link #accept}.
      *
      * @param maxConnections not counting those that are {@linkplain #exempt exempt}
+     * @param maxSilent how many further ones may be open that have sent nothing yet
      * @param initializer adds the handlers of a connection, see {@link ConnectionPipeline}
      * @throws UncheckedIOException if the address is in use or belongs to another machine; its message names the address
      */
     public static Listener open(
-            NetworkThreads threads, HostAndPort bind, int maxConnections, Consumer<SocketChannel> initializer) {
-        Listener listener = new Listener(threads, maxConnections);
+            NetworkThreads threads,
+            HostAndPort bind,
+            int maxConnections,
+            int maxSilent,
+            Consumer<SocketChannel> initializer) {
+        Listener listener = new Listener(threads, maxConnections, maxSilent);
         InetSocketAddress address = resolve(bind);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(threads.group())
@@ -130,22 +136,12 @@ public final class Listener {
 
     private void add(Channel channel) {
         connections.add(channel);
-        channel.attr(COUNTED_BY).set(this);
-        count(1);
-        channel.closeFuture().addListener(closed -> exempt(channel));
+        slots.add(channel);
     }
 
     /** Stops counting a connection for the limit of its port, since another limit counts it. */
     public static void exempt(Channel channel) {
-        Listener listener = channel.attr(COUNTED_BY).getAndSet(null);
-        if (listener != null) {
-            listener.count(-1);
-        }
-    }
-
-    private synchronized void count(int change) {
-        counted += change;
-        server.config().setAutoRead(counted < maxConnections);
+        ConnectionSlots.exempt(channel);
     }
 
     private static UncheckedIOException cannotListen(HostAndPort bind, Throwable cause) {

@@ -29,6 +29,9 @@ public final class ClientCapacity {
     /** A lower limit of open files gets a warning. */
     private static final int USUAL_DESCRIPTORS = 1_024;
 
+    /** As many as the backlog of a port holds. */
+    private static final int MAX_SILENT = 4_096;
+
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final Log LOG = Log.of(ClientCapacity.class);
 
@@ -102,6 +105,15 @@ public final class ClientCapacity {
                     max);
         }
         return max;
+    }
+
+    /**
+     * How many connections that have sent nothing may be open beside the handshakes. They get only the open files that
+     * the clients can't use, and at most as much heap as the share for connections has.
+     */
+    int maxSilent(long descriptors, int maxConnections) {
+        long byDescriptors = Math.max(0, ProcessLimits.connectionsByDescriptors(descriptors) - maxConnections);
+        return (int) Math.min(MAX_SILENT, Math.min(byDescriptors, connectionMemory.limitBytes() / CONNECTION_BYTES));
     }
 
     /** The connections of clients now, beside their limit. */

@@ -119,10 +119,12 @@ public final class NettyServiceServer implements AutoCloseable {
                 tlsThread = NetworkThreads.ofNode(self.nodeId().value() + "-tls");
                 tlsWork = new TlsWork(tlsThread.nextLoop());
             }
+            long descriptors = ProcessLimits.descriptors();
             this.listener = Listener.open(
                     threads,
                     bind,
-                    ProcessLimits.handshakesByDescriptors(ProcessLimits.descriptors()),
+                    ProcessLimits.handshakesByDescriptors(descriptors),
+                    capacity.maxSilent(descriptors, limits.maxConnections()),
                     this::initialize);
             listener.accept();
         } catch (RuntimeException | Error e) {

@@ -43,6 +43,15 @@ class ClientCapacityTest {
     }
 
     @Test
+    void silentConnectionsGetOnlySpareDescriptorsAndAShareOfTheHeap() {
+        assertThat(capacity.maxSilent(65_536, 1_223)).isEqualTo(4_096);
+        assertThat(capacity.maxSilent(1_024, 150)).isEqualTo(42);
+        assertThat(capacity.maxSilent(1_024, 1_223)).isZero();
+        assertThat(new ClientCapacity(MemoryBudget.ofHeap(64 * MIB), Tls.NONE).maxSilent(65_536, 300))
+                .isEqualTo(4 * MIB / ClientCapacity.CONNECTION_BYTES);
+    }
+
+    @Test
     void largeArraysCostWholeRegions() {
         assertThat(capacity.arrayBytes(500_000)).isEqualTo(500_016);
         assertThat(capacity.arrayBytes(MIB / 2)).isEqualTo(MIB);

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.network.server;
 
 import static io.balsa.raft.internal.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.network.FakeService;
@@ -101,13 +102,31 @@ class ConnectionLimitTest {
     void anOperatorWaitsBehindOtherHandshakesInsteadOfBeingClosed() throws IOException {
         int maxHandshakes = ProcessLimits.handshakesByDescriptors(ProcessLimits.descriptors());
         for (int i = 0; i < maxHandshakes; i++) {
-            connect();
+            // A handshake begins with the first byte of the Hello's length.
+            connect().write(new byte[1]);
         }
         RawConnection operator = connect();
         operator.writeFrame(
                 RawConnection.clientHello("").setPurpose(Hello.Purpose.OPERATOR).build());
+        byte[] hello = RawConnection.clientHello("").build().toByteArray();
+        open.get(1).write(new byte[] {0, 0, (byte) hello.length});
+        open.get(1).write(hello);
+        assertThat(open.get(1).readFrame(HelloReply.parser()).getVerdict()).isEqualTo(Verdict.TOO_MANY_CLIENTS);
+        assertThat(operator.readFrame(HelloReply.parser()).getVerdict()).isEqualTo(Verdict.WELCOME);
+    }
+
+    @Test
+    void connectionsThatSendNothingKeepNobodyWaiting() throws IOException {
+        long descriptors = ProcessLimits.descriptors();
+        assumeThat(capacity.maxSilent(descriptors, 1)).isPositive();
+        for (int i = 0; i < ProcessLimits.handshakesByDescriptors(descriptors); i++) {
+            connect();
+        }
+
+        assertThat(greet(Hello.Purpose.OPERATOR)).isEqualTo(Verdict.WELCOME);
+
+        // The oldest is still open, so the operator has not waited for its timeout.
         assertThat(open.get(1).greet(RawConnection.clientHello("")).getVerdict())
                 .isEqualTo(Verdict.TOO_MANY_CLIENTS);
-        assertThat(operator.readFrame(HelloReply.parser()).getVerdict()).isEqualTo(Verdict.WELCOME);
     }
 }

@@ -49,8 +49,8 @@
     <module>integrations/spring-boot-starter</module>
     <module>examples/spring-boot</module>
     <module>examples</module>
-    <module>verification/compatibility</module>
     <module>verification/simulation</module>
+    <module>verification/compatibility</module>
     <module>verification/races</module>
     <module>examples/mistakes</module>
     <module>server</module>

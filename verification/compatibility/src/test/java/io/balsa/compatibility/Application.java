@@ -23,14 +23,18 @@ final class Application {
             Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
 
     /** What an application gets, with the directory of each. */
-    private static final Map<String, String> ARTIFACTS = Map.of(
-            "balsa-bom", "integrations/bom",
-            "balsa-raft", "raft",
-            "balsa-statemachine", "statemachine",
-            "balsa-backends", "integrations/backends",
-            "balsa-lock", "lock",
-            "balsa-discovery", "discovery",
-            "balsa-spring-boot-starter", "integrations/spring-boot-starter");
+    private static final Map<String, String> ARTIFACTS = Map.ofEntries(
+            Map.entry("balsa-bom", "integrations/bom"),
+            Map.entry("balsa-raft", "raft"),
+            Map.entry("balsa-statemachine", "statemachine"),
+            Map.entry("balsa-backends", "integrations/backends"),
+            Map.entry("balsa-lock", "lock"),
+            Map.entry("balsa-discovery", "discovery"),
+            Map.entry("balsa-transaction", "transaction"),
+            Map.entry("balsa-spring-boot-starter", "integrations/spring-boot-starter"),
+            Map.entry("balsa-testing", "verification/testing"),
+            Map.entry("balsa-simulation", "verification/simulation"),
+            Map.entry("balsa-contracts", "verification/contracts"));
 
     private final Path directory;
     private final Path repository;

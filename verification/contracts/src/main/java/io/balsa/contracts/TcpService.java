@@ -12,6 +12,10 @@ import java.util.function.BiFunction;
  * @param <O> their options
  */
 public final class TcpService<C, O> implements TestedService<C, O> {
+    static {
+        ContractExports.request();
+    }
+
     private final Map<C, CuttableLine> lines = new HashMap<>();
     private final Servers servers;
     private final BiFunction<String, O, C> opening;

@@ -1,6 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.internal.port.DaemonThreads;
+import io.balsa.simulation.internal.world.SimulatorExports;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -14,6 +15,10 @@ import java.util.function.Consumer;
  * be replayed. The series ends at the first seed that breaks an invariant.
  */
 public final class SeedSeries {
+    static {
+        SimulatorExports.request();
+    }
+
     private static final int TAIL_LINES = 40;
 
     private final SimulationOptions baseOptions;

@@ -2,6 +2,7 @@ package io.balsa.simulation;
 
 import io.balsa.raft.port.StateMachine;
 import io.balsa.simulation.internal.workloads.CoordinationWorkload;
+import io.balsa.simulation.internal.world.SimulatorExports;
 import io.balsa.statemachine.CoordinationStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,10 @@ public record SimulationOptions(
         Duration chaos,
         Duration progressBound,
         int tailLines) {
+    static {
+        SimulatorExports.request();
+    }
+
     private static final int MOST_NODES = 9;
     private static final long MIN_VARIED_SECONDS = 5;
     private static final int VARIED_DOUBLINGS = 5;

@@ -18,6 +18,7 @@ import io.balsa.simulation.internal.scenarios.LostData;
 import io.balsa.simulation.internal.scenarios.StrandedChange;
 import io.balsa.simulation.internal.scenarios.TricklingCluster;
 import io.balsa.simulation.internal.world.InvariantBroken;
+import io.balsa.simulation.internal.world.SimulatorExports;
 import io.balsa.simulation.internal.world.Trace;
 import io.balsa.simulation.internal.world.World;
 import io.balsa.statemachine.CoordinationStateMachine;
@@ -39,6 +40,10 @@ import java.util.function.Supplier;
  * <p>Everything runs on the calling thread. Nothing remains after the run.
  */
 public final class Simulator {
+    static {
+        SimulatorExports.request();
+    }
+
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long LOOK_EVERY_NANOS = 100 * NANOS_PER_MILLI;
     /** After this time without faults, no earlier message is in flight any more. */

@@ -2,6 +2,7 @@ package io.balsa.testing;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.raft.internal.client.ClientMachines;
+import io.balsa.raft.internal.local.LocalNodes;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.Session;
@@ -56,7 +57,8 @@ public final class TestCluster extends TestNodes {
     private final Set<Long> expired = ConcurrentHashMap.newKeySet();
 
     private TestCluster(Story story, LocalCluster nodes) {
-        super(story, nodes, nodes::isServing);
+        // Without the cast, the verifier would load LocalCluster before KitExports has given it its superclass.
+        super(story, (LocalNodes<?>) (Object) nodes, nodes::isServing);
         this.nodes = nodes;
     }
 

@@ -17,6 +17,10 @@ import java.util.function.Predicate;
  * <p><b>Time</b> goes on as usual. {@link #advance} and {@link #pause(String, Duration)} let more of it pass. Ten minutes take about two seconds.
  */
 public abstract class TestNodes implements AutoCloseable {
+    static {
+        KitExports.request();
+    }
+
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Story story;

@@ -1,6 +1,7 @@
 package io.balsa.simulation.state;
 
 import io.balsa.raft.port.DiskState;
+import io.balsa.simulation.internal.world.SimulatorExports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
@@ -33,6 +34,10 @@ import java.util.random.RandomGenerator;
  * @param <S> the type of the store
  */
 public final class DiskStateCheck<S extends DiskState> {
+    static {
+        SimulatorExports.request();
+    }
+
     private final DiskState.Opener<S> opener;
     private final Map<String, Function<RandomGenerator, byte[]>> commands = new LinkedHashMap<>();
     private final Map<String, Function<? super S, ?>> reads = new LinkedHashMap<>();

@@ -10,6 +10,7 @@ import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.Simulator;
 import io.balsa.simulation.Violation;
+import io.balsa.simulation.internal.world.SimulatorExports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,6 +47,10 @@ import java.util.random.RandomGenerator;
  * @param <S> the type of the state
  */
 public final class StateSimulation<S> {
+    static {
+        SimulatorExports.request();
+    }
+
     private static final int COMMANDS_OF_CHECK = 200;
     private static final int LONGEST_PAUSE_MILLIS = 1_000;
     private static final int TAIL_LINES = 20;

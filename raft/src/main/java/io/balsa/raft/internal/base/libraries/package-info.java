@@ -1,2 +1,4 @@
-/** Explains why a start fails with the version of a library that the application's build has picked. */
+/**
+ * Copes with what the application's build has picked: the versions of libraries, and which jars are on the module path.
+ */
 package io.balsa.raft.internal.base.libraries;

@@ -47,8 +47,8 @@ public final class Balsa {
     /** The commands that run nodes. All others should start quickly. */
     private static final Set<String> RUN_NODES = Set.of("serve", "simulate", "demo");
 
-    /** Commands such as {@code perf} and {@code kv import}. */
-    private static final Set<String> SEND_MUCH = Set.of("import", "export", "watch", "perf");
+    /** Commands such as {@code perf}, {@code kv import} and {@code backup save}. */
+    private static final Set<String> SEND_MUCH = Set.of("import", "export", "watch", "perf", "backup");
 
     static {
         // For each command, picocli would look by reflection for converters to types of java.time and java.sql. Options
@@ -90,6 +90,7 @@ public final class Balsa {
             if (Collections.disjoint(SEND_MUCH, List.of(arguments).subList(0, Math.min(2, arguments.length)))) {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
             }
+            TlsWarmUp.startIfLikely(List.of(arguments), System.getenv());
         }
         boolean isServer = arguments.length > 0 && arguments[0].equals("serve");
         if (isServer) {

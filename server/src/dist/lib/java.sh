@@ -5,6 +5,8 @@ macos_jdk='macOS:           brew install openjdk@17'
 
 # For client commands with an archive: leave code that runs only during the start to the interpreter, and create no file for jstat.
 quick_start='-XX:CompileThresholdScaling=5 -XX:-UsePerfData'
+# The arithmetic of a TLS handshake runs only during the start too, but is worth compiling at once.
+quick_handshake='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.1'
 
 fail() {
     printf 'balsa: %s\n' "$1" >&2
@@ -56,8 +58,20 @@ run_jar() {
     shift
     [ "${1:-}" != serve ] || add_server_options
     archive=
-    use_class_archive "$jar" "${1:-}"
+    use_class_archive "$jar" "${1:-}" "${2:-}"
     case ${1:-}/${2:-} in
+        # These encrypt, decrypt or hash much data, or a password. The launchers for Windows have the same list.
+        backup/* | snapshot/* | data/* | recover/* | user/add | user/create | user/passwd) java_options bulk ;;
+        kv/export | kv/import)
+            # These are often short, so they also get the collector and the pages of the short commands below.
+            java_options bulk ${archive:+G1}
+            use_huge_pages
+            ;;
+        kv/list | kv/ls | map/list | map/ls)
+            # Most lists are short, so only decryption justifies the slower start with the optimizing compiler.
+            if uses_tls "$@"; then java_options bulk ${archive:+G1}; else java_options "$1" ${archive:+G1}; fi
+            use_huge_pages
+            ;;
         kv/watch) java_options "$1" ;;
         status/* | health/* | kv/* | txn/* | counter/* | lock/* | member/* | leader/*)
             # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Registrations and watches last, and take less memory without it.
@@ -73,9 +87,15 @@ run_jar() {
         # -Xlog keeps warnings about the archive out of the results.
         serve) exec "$java" $options "-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off' ${BALSA_JAVA_OPTS:-} -jar "$jar" "$@" ;;
         # -jar would spend time on the manifest. Of its options, client commands need only the native access, which java_options has.
-        *) exec "$java" $options $quick_start "-XX:SharedArchiveFile=$archive" -Xlog:disable ${BALSA_JAVA_OPTS:-} \
+        *) exec "$java" $options $quick_start $quick_handshake "-XX:SharedArchiveFile=$archive" -Xlog:disable ${BALSA_JAVA_OPTS:-} \
             -cp "$jar" io.balsa.server.Balsa "$@" ;;
     esac
+}
+
+# Whether a client command with these arguments probably uses TLS. A wrong guess only costs time.
+uses_tls() {
+    case " $*" in *' --cluster-key'* | *' --tls-'*) return 0 ;; esac
+    [ -n "${BALSA_CLUSTER_KEY:-}${BALSA_TLS_CA:-}${BALSA_TLS_AUTHORITY:-}" ]
 }
 
 # BALSA_SERVER_JAVA_OPTS comes last, and is only for a node: commands in its container must not take its heap, its JMX port or its log.
@@ -115,6 +135,14 @@ java_options() {
         simulate)
             use_collector Serial
             limit_inlining
+            ;;
+        bulk)
+            # Only code from the optimizing compiler uses the CPU's instructions for AES and SHA, which are up to 100 times as fast.
+            # A call handles a whole block of data, so at the usual thresholds most of the data would pass before that compiler starts.
+            options='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01'
+            use_collector "${2:-Serial}"
+            # This option would also give the arithmetic of the handshake to that compiler, which costs more than it saves.
+            quick_handshake=
             ;;
         bench) ;;
         # A client lives for a second or does next to nothing: it should start quickly and stay small. So does the demo.
@@ -182,9 +210,12 @@ use_class_archive() {
     case $1 in *:*) return 0 ;; esac
     client_archive=${1%.jar}-${full_version:-$version}.jsa
     node_archive=${1%.jar}-serve-${full_version:-$version}.jsa
-    case $2 in
-        serve) archive=$node_archive ;;
-        status | health | kv | txn | counter | lock | service | member | leader) archive=$client_archive ;;
+    case $2/${3:-} in
+        serve/*) archive=$node_archive ;;
+        status/* | health/* | kv/* | txn/* | counter/* | lock/* | service/* | member/* | leader/*) archive=$client_archive ;;
+        map/* | prepared/* | saga/* | partition/* | verify/* | cap/* | host/* | user/* | role/*) archive=$client_archive ;;
+        # The other subcommands open a data directory, and may need the options in the manifest.
+        backup/save | backup/create) archive=$client_archive ;;
         *) return 0 ;;
     esac
     if ! is_archive_of "$archive" "$1"; then

@@ -229,13 +229,16 @@ class DocumentsTest {
     @Test
     void theCommandsWithAClassArchiveAreThoseOfTheLauncher() throws IOException {
         String launcher = Files.readString(Repository.file("server/src/dist/lib/java.sh"));
-        Matcher commands =
-                Pattern.compile("([a-z |]+)\\) archive=\\$client_archive").matcher(launcher);
-        assertThat(commands.find()).isTrue();
+        List<String> commands = Pattern.compile("([a-z/* |]+)\\) archive=\\$client_archive")
+                .matcher(launcher)
+                .results()
+                .flatMap(line -> Stream.of(line.group(1).strip().split(" \\| ")))
+                .map(pattern -> pattern.replace("/*", "").replace('/', ' '))
+                .toList();
         String manual = Files.readString(Repository.file("docs/operations.md"));
-        assertThat(commands.group(1).strip().split(" \\| "))
-                .allSatisfy(command -> assertThat(manual.substring(manual.indexOf("## Command start-up time")))
-                        .contains("`" + command + "`"));
+        assertThat(commands).contains("kv", "backup save").allSatisfy(command -> assertThat(
+                        manual.substring(manual.indexOf("## Command start-up time")))
+                .contains("`" + command + "`"));
     }
 
     private static List<MatchResult> matchesIn(String directory, Pattern pattern) throws IOException {

@@ -33,7 +33,7 @@ class InstalledLauncherIT {
         Files.copy(Repository.file("server/src/dist/lib/java.sh"), lib.resolve("java.sh"));
         Files.copy(Repository.file("server/src/dist/bin/balsa"), directory.resolve("bin/balsa"));
 
-        for (String command : List.of("kv get", "serve")) {
+        for (String command : List.of("kv get", "kv export", "backup save", "snapshot verify", "serve")) {
             // With this option, Java ends with an error if it can't read the archive.
             assertThat(help(command, "-Xshare:on")).startsWith("Usage: balsa " + command);
         }

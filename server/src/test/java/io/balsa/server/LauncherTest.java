@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,6 +138,40 @@ class LauncherTest {
     void eachCommandHasItsOutput(String script) {
         new Transcript((command, input) -> end(launch(command)), Map.of())
                 .play(Path.of(System.getProperty("basedir", ""), "src/test/resources/launcher", script + ".txt"));
+    }
+
+    /** The launchers for Windows can't run here, so this reads their lists. */
+    @ParameterizedTest
+    @ValueSource(strings = {"balsa.cmd", "server/src/dist/bin/balsa.cmd"})
+    void theSameCommandsGetTheOptimizingCompilerOnWindows(String launcher) throws IOException {
+        String windows = Files.readString(Repository.file(launcher));
+        List<String> listed = Pattern.compile("in \\((.*)\\) do .* set balsa_is_bulk=true")
+                .matcher(windows)
+                .results()
+                .flatMap(line -> Stream.of(line.group(1).split(" ")))
+                .toList();
+        List<String> paths = new ArrayList<>();
+        Balsa.commandLine().getSubcommands().forEach((name, command) -> {
+            paths.add(name);
+            command.getSubcommands().keySet().forEach(second -> paths.add(name + "/" + second));
+        });
+        assertThat(paths).containsAll(listed);
+
+        String output = end(launch(
+                """
+                . server/src/dist/lib/java.sh
+                java=java version=17 BALSA_CLUSTER_KEY=key
+                for path in PATHS; do
+                    case $(run_jar balsa.jar "${path%/*}" "${path#*/}") in *com.sun.crypto*) echo "$path" ;; esac
+                done
+                """
+                        .replace("PATHS", String.join(" ", paths))));
+
+        assertThat(output.lines())
+                .contains("backup/save", "kv/import")
+                .containsExactlyElementsOf(paths.stream()
+                        .filter(path -> listed.contains(path) || listed.contains(path.split("/", 2)[0]))
+                        .toList());
     }
 
     @Test

@@ -148,6 +148,28 @@ class ConsoleKeysTest {
         browser.awaitAll("#keys tbody", "last");
     }
 
+    /** Each byte of these names takes three in a URL, and a later page needs two names. */
+    @Test
+    void theLongestKeysAreListedAndEdited() {
+        String folder = "longest/" + "名".repeat(600) + "/";
+        String start = "字".repeat(78);
+        IntStream.rangeClosed(10_000, 10_100)
+                .mapToObj(i -> values.putAsync(folder + start + i, new byte[] {'a'}))
+                .toList()
+                .forEach(CompletableFuture::join);
+        assertThat((folder + start + 10_100).getBytes(StandardCharsets.UTF_8)).hasSize(2_048);
+        browser.fill("#keys-prefix", folder);
+        browser.awaitAll("#keys-path", "名".repeat(50) + "…" + "名".repeat(49) + "/");
+        browser.click("#keys", "Next page");
+        browser.click("#keys tbody", start + 10_100);
+        edit("b");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-diff", "+ b");
+        browser.reload();
+        browser.awaitAll("#key", folder + start + 10_100, "+ b");
+        browser.awaitAll("#keys", "Page 2.");
+    }
+
     @Test
     void earlierRevisionsHaveADiffAndCanBeRestored() {
         String padding = "# comment\n".repeat(50);

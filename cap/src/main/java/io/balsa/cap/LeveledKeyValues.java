@@ -8,6 +8,7 @@ import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyChanges;
+import io.balsa.statemachine.session.KeyChildren;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
@@ -97,6 +98,30 @@ final class LeveledKeyValues implements KeyValues {
     @Override
     public CompletableFuture<KeyPage> pageAsync(KeyRange range, ReadConsistency consistency) {
         return calls.call(ConsistencyLevel.of(consistency), false, () -> values.pageAsync(range, consistency));
+    }
+
+    @Override
+    public KeyChildren listChildren(KeyRange range, String delimiter) {
+        return GuardedCalls.await(listChildrenAsync(range, delimiter, level.readConsistency()));
+    }
+
+    @Override
+    public CompletableFuture<KeyChildren> listChildrenAsync(
+            KeyRange range, String delimiter, ReadConsistency consistency) {
+        return calls.call(
+                ConsistencyLevel.of(consistency), false, () -> values.listChildrenAsync(range, delimiter, consistency));
+    }
+
+    @Override
+    public KeyChildren pageChildren(KeyRange range, String delimiter) {
+        return GuardedCalls.await(pageChildrenAsync(range, delimiter, level.readConsistency()));
+    }
+
+    @Override
+    public CompletableFuture<KeyChildren> pageChildrenAsync(
+            KeyRange range, String delimiter, ReadConsistency consistency) {
+        return calls.call(
+                ConsistencyLevel.of(consistency), false, () -> values.pageChildrenAsync(range, delimiter, consistency));
     }
 
     @Override

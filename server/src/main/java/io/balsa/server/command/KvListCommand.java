@@ -5,6 +5,7 @@ import io.balsa.server.ExitCode;
 import io.balsa.server.PrintableText;
 import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.session.CompactedException;
+import io.balsa.statemachine.session.KeyChildren;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
@@ -47,6 +48,13 @@ final class KvListCommand extends ClusterCommand {
     private boolean isKeysOnly;
 
     @Option(
+            names = "--delimiter",
+            paramLabel = "STRING",
+            description =
+                    "List one level: show the keys that have this string after PREFIX as folders, which end with it.")
+    private String delimiter;
+
+    @Option(
             names = "--from",
             paramLabel = "KEY",
             defaultValue = "",
@@ -64,14 +72,15 @@ final class KvListCommand extends ClusterCommand {
             names = "--limit",
             paramLabel = "COUNT",
             defaultValue = "0",
-            description = "List at most COUNT keys and report whether there are more. Default: no limit.")
+            description = "List at most COUNT keys or folders, and report whether there are more. Default: no limit.")
     private int limit;
 
     @Option(
             names = "--after",
             paramLabel = "KEY",
             defaultValue = "",
-            description = "List only keys after this one. To paginate, pass the last key of the previous page.")
+            description =
+                    "List only keys after this one. To paginate, pass the last key or folder of the previous page.")
     private String after;
 
     @Option(
@@ -86,26 +95,54 @@ final class KvListCommand extends ClusterCommand {
         if (limit < 0) {
             throw new CommandFailure(ExitCode.USAGE, "--limit: must be at least 1, not " + limit);
         }
+        if ("".equals(delimiter)) {
+            throw new CommandFailure(ExitCode.USAGE, "--delimiter: must not be empty");
+        }
         KeyRange range = range();
-        KeyPage found = cluster.read(output, client -> read(client.keyValues(), range));
-        output.print(
-                output.isJson() ? KeyJson.of(found, isKeysOnly) : Map.of(),
-                isKeysOnly ? found.keys().stream().map(KeyInfo::key).toList() : lines(found.keys()));
-        if (found.more() && !output.isJson()) {
-            String last = found.keys().get(limit - 1).key();
-            output.note("there are more keys; "
-                    + (PrintableText.of(last).equals(last)
-                            ? "--after '" + last + "'"
-                                    + (found.revision() == 0 ? "" : " --revision " + found.revision())
-                                    + " goes on with them"
-                            : "--output json has the exact last key, which --after needs to go on"));
+        if (delimiter == null) {
+            listAll(range);
+        } else {
+            listLevel(limit == 0 ? range : range.first(limit));
         }
         return ExitCode.OK.code();
+    }
+
+    private void listAll(KeyRange range) {
+        KeyPage found = cluster.read(output, client -> read(client.keyValues(), range));
+        List<String> names = found.keys().stream().map(KeyInfo::key).toList();
+        output.print(output.isJson() ? KeyJson.of(found, isKeysOnly) : Map.of(), lines(names, found.keys()));
+        if (found.more()) {
+            noteMore(names, found.revision());
+        }
+    }
+
+    private void listLevel(KeyRange range) {
+        KeyChildren found = cluster.read(output, client -> client.keyValues().listChildren(range, delimiter));
+        List<String> names = found.names();
+        output.print(output.isJson() ? KeyJson.of(found, isKeysOnly) : Map.of(), lines(names, found.keys()));
+        if (found.more()) {
+            noteMore(names, found.revision());
+        }
+    }
+
+    private void noteMore(List<String> names, long shownRevision) {
+        if (output.isJson()) {
+            return;
+        }
+        String last = names.get(names.size() - 1);
+        output.note("there are more keys; "
+                + (PrintableText.of(last).equals(last)
+                        ? "--after '" + last + "'" + (shownRevision == 0 ? "" : " --revision " + shownRevision)
+                                + " goes on with them"
+                        : "--output json has the exact last key, which --after needs to go on"));
     }
 
     private KeyRange range() {
         if (!prefix.isEmpty() && !(from + before).isEmpty()) {
             throw new CommandFailure(ExitCode.USAGE, "--from and --before exclude a PREFIX");
+        }
+        if (delimiter != null && !(from + before).isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "--from and --before exclude --delimiter");
         }
         KeyRange range = ((from + before).isEmpty() ? KeyRange.of(prefix) : KeyRange.between(from, before))
                 .after(after)
@@ -142,13 +179,27 @@ final class KvListCommand extends ClusterCommand {
         }
     }
 
-    /** Keys are never shortened, since users need them for `kv get`. The values get the rest of the line. */
-    private List<String> lines(List<KeyInfo> keys) {
+    /**
+     * Keys are never shortened, since users need them for `kv get`. The values get the rest of the line.
+     *
+     * @param names the keys in their order, with the folders between them
+     */
+    private List<String> lines(List<String> names, List<KeyInfo> keys) {
+        if (isKeysOnly) {
+            return names;
+        }
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEAD);
-        keys.forEach(key ->
-                rows.add(List.of(key.key(), Long.toString(key.revision()), Integer.toString(key.size()), value(key))));
+        int next = 0;
+        for (String name : names) {
+            boolean isKey = next < keys.size() && keys.get(next).key().equals(name);
+            rows.add(isKey ? row(keys.get(next++)) : List.of(name, "-", "-", "(folder)"));
+        }
         return output.fittedTable(rows, SHORTEST_VALUE);
+    }
+
+    private List<String> row(KeyInfo key) {
+        return List.of(key.key(), Long.toString(key.revision()), Integer.toString(key.size()), value(key));
     }
 
     private String value(KeyInfo key) {

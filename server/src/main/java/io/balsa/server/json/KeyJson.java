@@ -3,6 +3,7 @@ package io.balsa.server.json;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.KeyChange;
 import io.balsa.statemachine.session.KeyChanges;
+import io.balsa.statemachine.session.KeyChildren;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyValue;
@@ -13,10 +14,10 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Describes keys in JSON. The same thing has the same field everywhere. */
 public final class KeyJson {
@@ -115,12 +116,26 @@ public final class KeyJson {
 
     /** A list, or a page of it. */
     public static Map<String, Object> of(KeyPage page, boolean isKeysOnly) {
-        Function<KeyInfo, Map<String, Object>> form = isKeysOnly ? KeyJson::name : KeyJson::of;
         return new JsonObject()
-                .with("keys", page.keys().stream().map(form).toList())
+                .with("keys", listed(page.keys(), isKeysOnly))
                 .with("more", page.more())
                 // Servers of an older version don't tell it.
                 .withIf(page.revision() > 0, "revision", page.revision());
+    }
+
+    /** One level of keys and folders, or a page of it. */
+    public static Map<String, Object> of(KeyChildren page, boolean isKeysOnly) {
+        List<String> names = page.names();
+        return new JsonObject()
+                .with("keys", listed(page.keys(), isKeysOnly))
+                .with("folders", page.folders())
+                .with("more", page.more())
+                .withPresent("last", page.more() ? Optional.of(names.get(names.size() - 1)) : Optional.empty())
+                .with("revision", page.revision());
+    }
+
+    private static List<Map<String, Object>> listed(List<KeyInfo> keys, boolean isKeysOnly) {
+        return keys.stream().map(key -> isKeysOnly ? name(key) : of(key)).toList();
     }
 
     /** What another cluster needs for the same key: equal keys and values have equal texts at any time. */

@@ -95,7 +95,7 @@ class RequireLeaderIT {
         }
 
         HttpApiClient cutOff = HttpApiClient.of(cluster.httpAddress(lonely));
-        for (String list : List.of("/v1/keys?prefix=", "/v1/services?name=")) {
+        for (String list : List.of("/v1/keys?prefix=", "/v1/keys?delimiter=/&prefix=", "/v1/services?name=")) {
             assertThat(cutOff.get(list + role).status()).isEqualTo(503);
             assertThat(cutOff.get(list + role + "&consistency=local").status()).isEqualTo(200);
         }

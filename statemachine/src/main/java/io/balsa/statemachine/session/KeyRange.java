@@ -1,5 +1,6 @@
 package io.balsa.statemachine.session;
 
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -92,6 +93,12 @@ public final class KeyRange {
                 ? this
                 : after(page.keys().get(page.keys().size() - 1).key());
         return rest.atRevision(page.revision());
+    }
+
+    /** The keys and folders that follow these, as they were at the same revision. */
+    public KeyRange after(KeyChildren page) {
+        List<String> names = page.names();
+        return (names.isEmpty() ? this : after(names.get(names.size() - 1))).atRevision(page.revision());
     }
 
     /**

@@ -78,6 +78,39 @@ public interface KeyValues {
     }
 
     /**
+     * Lists one level below a prefix, linearizably and at one revision, like ZooKeeper's {@code getChildren} or S3's
+     * common prefixes. The cost depends on the size of the result, and not on the number of keys in its folders. Reads
+     * a long list in several requests, like {@link #list(KeyRange, ReadConsistency)}.
+     *
+     * @param range made by {@link KeyRange#of}. {@link KeyRange#first} counts keys and folders together, and
+     *     {@link KeyRange#after(String)} with a folder, or with a key in it, skips that folder
+     * @param delimiter ends the name of a folder, such as {@code "/"}
+     * @throws InvalidRequestException if the delimiter is empty or longer than a key, or the range is not that of a
+     *     prefix
+     * @throws CompactedException if the cluster no longer has the revision of {@link KeyRange#atRevision}
+     */
+    default KeyChildren listChildren(KeyRange range, String delimiter) {
+        throw missing();
+    }
+
+    /** Like {@link #listChildren}, with any consistency. */
+    default CompletableFuture<KeyChildren> listChildrenAsync(
+            KeyRange range, String delimiter, ReadConsistency consistency) {
+        return CompletableFuture.failedFuture(missing());
+    }
+
+    /** Reads one page of {@link #listChildren}. It has at most 1,000 keys and folders, or about 3 MiB. */
+    default KeyChildren pageChildren(KeyRange range, String delimiter) {
+        throw missing();
+    }
+
+    /** Like {@link #pageChildren}, with any consistency. */
+    default CompletableFuture<KeyChildren> pageChildrenAsync(
+            KeyRange range, String delimiter, ReadConsistency consistency) {
+        return CompletableFuture.failedFuture(missing());
+    }
+
+    /**
      * Counts keys, linearizably, without reading them.
      *
      * @param range whose {@link KeyRange#first} does not matter

@@ -12,13 +12,11 @@ import io.balsa.server.http.Page;
 import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
+import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.StateClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 
 /** The requests of the HTTP port for several keys. */
 final class HttpKeys {
@@ -46,7 +44,7 @@ final class HttpKeys {
                     HttpKeys::count));
 
     /** The heap of a listed key with the longest name, without its value. */
-    private static final int KEY_MEMORY_BYTES = 1_200;
+    private static final long KEY_MEMORY_BYTES = 176 + 2 * StateLimit.KEY_BYTES.value();
 
     private HttpKeys() {}
 
@@ -78,15 +76,15 @@ final class HttpKeys {
         ReadConsistency consistency = HttpValues.consistency(
                 request, revision == 0 ? ListConsistency.ofKeys(node) : ReadConsistency.LINEARIZABLE);
         KeyRange wanted = valueBytes == 0 ? range : range.withValuesUpTo(valueBytes);
-        AtomicReference<ReadConsistency> next = new AtomicReference<>(consistency);
-        Function<KeyRange, KeyPage> read = keys -> client.keyValues()
-                .pageAsync(keys, next.getAndUpdate(ListConsistency::after))
-                .join();
+        KeyValues values = client.keyValues();
         String delimiter = request.parameter("delimiter", "");
         return Page.json(
                 delimiter.isEmpty()
-                        ? KeyJson.of(read.apply(wanted), valueBytes == 0)
-                        : FolderListing.of(wanted, delimiter, read));
+                        ? KeyJson.of(values.pageAsync(wanted, consistency).join(), valueBytes == 0)
+                        : KeyJson.of(
+                                values.pageChildrenAsync(wanted, delimiter, consistency)
+                                        .join(),
+                                valueBytes == 0));
     }
 
     private static KeyRange range(ApiRequest request) {

@@ -2,7 +2,6 @@ package io.balsa.statemachine.internal.client.features;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
-import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.Compacted;
@@ -19,33 +18,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/**
- * Lists or counts keys page by page, at one revision. An answer of a server has room for one page.
- *
- * <p>The first page decides the revision, unless the caller names one. If so much is written meanwhile that the servers no longer have it, the
- * list begins again.
- */
-public final class KeyPages {
-    /** A list that begins again more often would perhaps never end. */
-    private static final int MAX_BEGINNINGS = 10;
-
-    private final Engine engine;
-    private final KeyRange range;
+/** Lists or counts the keys of a range. */
+public final class KeyPages extends RevisionPages<List<KeyInfo>> {
     private final ReadConsistency consistency;
     private PartialList<List<KeyInfo>> keys;
     private boolean onlyCounts;
     private long counted;
     private KeyRange rest;
-    private int beginnings = 1;
     private boolean isSnapshotRead;
     private boolean isConfirmed = true;
 
     public KeyPages(Engine engine, KeyRange range, ReadConsistency consistency) {
-        this.engine = engine;
-        this.range = range;
+        super(engine, range);
         this.consistency = consistency;
         reset();
     }
@@ -69,22 +55,9 @@ public final class KeyPages {
         return isConfirmed;
     }
 
-    /** Reads all pages. Each has the request timeout for itself, so the caller waits as long as there is progress. */
-    List<KeyInfo> await() {
-        boolean isThrough = false;
-        while (!isThrough) {
-            isThrough = engine.commands().await(next(), what());
-        }
+    @Override
+    List<KeyInfo> result() {
         return keys.get();
-    }
-
-    public CompletableFuture<List<KeyInfo>> all() {
-        CompletableFuture<Boolean> page = next();
-        // A server in this process answers at once. Without this loop, each page would take further room on the stack.
-        while (page.isDone() && !page.isCompletedExceptionally() && !page.join()) {
-            page = next();
-        }
-        return page.thenCompose(isThrough -> isThrough ? CompletableFuture.completedFuture(keys.get()) : all());
     }
 
     /** The revision of the whole list. */
@@ -97,12 +70,13 @@ public final class KeyPages {
         return counted;
     }
 
-    private String what() {
+    @Override
+    String what() {
         return (onlyCounts ? "count " : "list ") + range;
     }
 
-    /** @return whether this was the last page */
-    private CompletableFuture<Boolean> next() {
+    @Override
+    CompletableFuture<KeyList> readNext() {
         // Only the first page says how old the list may be. The others need a server that has its revision.
         ReadConsistency needed =
                 consistency == ReadConsistency.LOCAL && rest.revision() != 0 ? ReadConsistency.SESSION : consistency;
@@ -111,29 +85,21 @@ public final class KeyPages {
                 .setTotalLimit(rest.limit() == Integer.MAX_VALUE ? 0 : rest.limit())
                 .build();
         return ask(engine, builder -> builder.setListKeys(query).setIsSnapshotRead(isSnapshotRead), needed, what())
-                .handle((answer, failure) -> {
-                    if (failure == null) {
-                        isConfirmed &= answer.getIsSnapshotRead();
-                        return take(answer.getKeyList());
-                    }
-                    if (Failures.unwrap(failure) instanceof CompactedException
-                            && range.revision() == 0
-                            && beginnings < MAX_BEGINNINGS) {
-                        beginnings++;
-                        reset();
-                        return false;
-                    }
-                    throw new CompletionException(Failures.unwrap(failure));
+                .thenApply(answer -> {
+                    isConfirmed &= answer.getIsSnapshotRead();
+                    return answer.getKeyList();
                 });
     }
 
-    private void reset() {
+    @Override
+    void reset() {
         keys = new PartialList<>(what(), new ArrayList<>());
         counted = 0;
         rest = range;
     }
 
-    private boolean take(KeyList list) {
+    @Override
+    boolean take(KeyList list) {
         if (rest.afterKey().equals(range.afterKey())) {
             rest = rest.atRevision(list.getShownRevision());
         }
@@ -168,7 +134,7 @@ public final class KeyPages {
                 });
     }
 
-    private static ListKeys.Builder query(KeyRange range) {
+    static ListKeys.Builder query(KeyRange range) {
         return ListKeys.newBuilder()
                 .setPrefix(range.prefix())
                 .setFromKey(range.fromKey())
@@ -187,7 +153,7 @@ public final class KeyPages {
         return key.getBytes(StandardCharsets.UTF_8).length < StateLimit.NAME_BYTES.value() ? key + '\0' : "";
     }
 
-    private static CompletableFuture<Answer> ask(
+    static CompletableFuture<Answer> ask(
             Engine engine, Consumer<Query.Builder> query, ReadConsistency consistency, String what) {
         return LockableReads.read(engine, consistency, query, what).thenApply(answer -> {
             if (answer.hasCompacted()) {

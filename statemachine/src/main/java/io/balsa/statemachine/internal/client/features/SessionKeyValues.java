@@ -24,6 +24,7 @@ import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyChanges;
+import io.balsa.statemachine.session.KeyChildren;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
@@ -114,6 +115,32 @@ public final class SessionKeyValues implements KeyValues {
     @Override
     public CompletableFuture<KeyPage> pageAsync(KeyRange range, ReadConsistency consistency) {
         return engine.deliver(KeyPages.page(engine, range, consistency));
+    }
+
+    @Override
+    public KeyChildren listChildren(KeyRange range, String delimiter) {
+        return ChildPages.list(engine, range, delimiter, ReadConsistency.LINEARIZABLE)
+                .await();
+    }
+
+    @Override
+    public CompletableFuture<KeyChildren> listChildrenAsync(
+            KeyRange range, String delimiter, ReadConsistency consistency) {
+        return engine.deliver(
+                ChildPages.list(engine, range, delimiter, consistency).all());
+    }
+
+    @Override
+    public KeyChildren pageChildren(KeyRange range, String delimiter) {
+        return ChildPages.page(engine, range, delimiter, ReadConsistency.LINEARIZABLE)
+                .await();
+    }
+
+    @Override
+    public CompletableFuture<KeyChildren> pageChildrenAsync(
+            KeyRange range, String delimiter, ReadConsistency consistency) {
+        return engine.deliver(
+                ChildPages.page(engine, range, delimiter, consistency).all());
     }
 
     @Override

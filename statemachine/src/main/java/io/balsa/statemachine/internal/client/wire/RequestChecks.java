@@ -212,6 +212,7 @@ public final class RequestChecks {
                 key("the key to go on after", query.getListKeys().getAfterKey());
                 key("the first key", query.getListKeys().getFromKey());
                 key("the key after the last one", query.getListKeys().getBeforeKey());
+                key("the delimiter", query.getListKeys().getDelimiter());
             }
             case GET_LOCK -> name("the lock's name", query.getGetLock().getName());
             case WATCH_LOCK -> name("the lock's name", query.getWatchLock().getName());

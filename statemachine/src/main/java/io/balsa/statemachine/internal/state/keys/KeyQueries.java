@@ -11,6 +11,7 @@ import io.balsa.statemachine.internal.proto.ListKeys;
 import io.balsa.statemachine.internal.proto.ListedKey;
 import io.balsa.statemachine.internal.proto.WatchKey;
 import io.balsa.statemachine.internal.proto.WatchKeys;
+import io.balsa.statemachine.internal.state.KeyFolders;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.sessions.EndingValue;
 import io.balsa.statemachine.internal.state.sessions.KeyChange;
@@ -21,12 +22,13 @@ import io.balsa.statemachine.internal.state.tables.Refused;
 import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
 import io.balsa.statemachine.internal.state.time.ReplicatedClock;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Reads, lists, counts and watches keys, also as they were after an earlier entry. */
 public final class KeyQueries {
-    private static final int MAX_LISTED_KEYS = 1000;
+    public static final int MAX_LISTED_KEYS = 1000;
 
     private final StateMachineLimits limits;
     private final KeyChecks checks;
@@ -82,22 +84,63 @@ public final class KeyQueries {
         checks.keyOrEmpty("after_key", query.getAfterKey());
         checks.keyOrEmpty("before_key", query.getBeforeKey());
         checks.keyOrEmpty("from_key", query.getFromKey());
+        checks.keyOrEmpty("the delimiter", query.getDelimiter());
         long revision = shownRevision(query.getAtRevision());
         if (!history.reaches(revision)) {
             return compacted();
         }
         KeyList.Builder answer = KeyList.newBuilder().setShownRevision(revision);
         KeySpan span = KeySpan.of(query);
-        Page page = query.getOnlyCount() ? new Count(answer) : new Listing(answer, query);
-        Iterable<? extends KeyChange> changes = revision == clock.index()
-                ? table.from(span.start(), span.includesStart())
-                : table.changedFrom(span.start(), span.includesStart());
-        for (KeyChange change : changes) {
+        if (query.getOnlyCount()) {
+            fill(new Count(answer), span, revision);
+        } else if (query.getDelimiter().isEmpty()) {
+            fill(new Listing(answer, query), span, revision);
+        } else {
+            fillLevel(new Listing(answer.setSkipsFolders(true), query), query, revision);
+        }
+        return Answer.newBuilder().setKeyList(answer).build();
+    }
+
+    private void fill(Page page, KeySpan span, long revision) {
+        for (KeyChange change : lastChanges(span, revision)) {
             if (span.endsBefore(change.key()) || !page.takes(change, history.valueAt(change, revision))) {
                 break;
             }
         }
-        return Answer.newBuilder().setKeyList(answer).build();
+    }
+
+    /** Lists the first key of each folder, and seeks past the others. */
+    private void fillLevel(Listing page, ListKeys query, long revision) {
+        KeyFolders folders = new KeyFolders(query.getPrefix(), query.getDelimiter());
+        KeySpan whole = KeySpan.of(query);
+        KeySpan span = folders.folderOf(query.getAfterKey()).map(whole::past).orElse(whole);
+        Iterator<? extends KeyChange> changes = lastChanges(span, revision).iterator();
+        while (changes.hasNext()) {
+            KeyChange change = changes.next();
+            if (span.endsBefore(change.key())) {
+                return;
+            }
+            KeyValue value = history.valueAt(change, revision);
+            if (value == null) {
+                continue;
+            }
+            Optional<String> folder = folders.folderOf(change.keyText().toStringUtf8());
+            if (!(folder.isPresent() ? page.add(listed(value, 0)) : page.takes(change, value))) {
+                return;
+            }
+            if (folder.isPresent()) {
+                changes = lastChanges(span.past(folder.get()), revision).iterator();
+            }
+        }
+    }
+
+    /**
+     * The last changes of the keys from the start of a span on. They include all keys that had a value at the revision.
+     */
+    private Iterable<? extends KeyChange> lastChanges(KeySpan span, long revision) {
+        return revision == clock.index()
+                ? table.from(span.start(), span.includesStart())
+                : table.changedFrom(span.start(), span.includesStart());
     }
 
     private interface Page {
@@ -124,10 +167,11 @@ public final class KeyQueries {
 
         @Override
         public boolean takes(KeyChange last, KeyValue value) {
-            if (value == null) {
-                return true;
-            }
-            ListedKey listed = listed(value, valueBytes);
+            return value == null || add(listed(value, valueBytes));
+        }
+
+        /** Returns false if the page is full. */
+        boolean add(ListedKey listed) {
             bytes += listed.getSerializedSize();
             // At least one key, so that the next page begins later.
             boolean isFull = answer.getKeysCount() >= limit || bytes > limits.of(StateLimit.ANSWER_BYTES);

@@ -30,6 +30,14 @@ public record KeySpan(byte[] prefix, byte[] start, boolean includesStart, byte[]
         return new KeySpan(prefix, start, includesStart, successorOf(last));
     }
 
+    /** The part of this span after all keys of a folder. */
+    KeySpan past(String folder) {
+        byte[] next = KeyValueStore.bytesOf(folder);
+        // This can't overflow, since UTF-8 has no byte 0xff.
+        next[next.length - 1]++;
+        return Arrays.compareUnsigned(next, start) > 0 ? new KeySpan(prefix, next, true, before) : this;
+    }
+
     private static byte[] successorOf(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }

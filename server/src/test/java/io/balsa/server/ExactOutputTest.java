@@ -134,4 +134,22 @@ class ExactOutputTest {
         assertThat(watch.join().exitCode()).isZero();
         assertThat(watch.join().text()).contains("one\\ntwo", "line\\n");
     }
+
+    @ParameterizedTest
+    @CsvSource({"--output=text, present  long", "--output=json, '\"key\":\"long\",\"exists\":true,\"revision\"'"})
+    void aWatchOfKeysOnlyPrintsNoValues(String format, String expected) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        CompletableFuture<Runnable> readerExits = new CompletableFuture<>();
+        CompletableFuture<Result> watch = CompletableFuture.supplyAsync(
+                () -> run("kv watch --prefix l --keys-only " + format, false, out, readerExits::complete),
+                task -> new Thread(task).start());
+        try {
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() -> watch.isDone()
+                            || out.toString(StandardCharsets.UTF_8).contains("long"));
+        } finally {
+            readerExits.join().run();
+        }
+        assertThat(watch.join().text()).contains(expected).doesNotContain(LONG).doesNotContainIgnoringCase("value");
+    }
 }

@@ -55,16 +55,19 @@ final class KvWatchCommand extends ClusterCommand {
     @Option(names = "--previous", description = "Include the previous value in each change.")
     private boolean hasPrevious;
 
+    @Option(names = "--keys-only", description = "Omit the values. Cannot be combined with --previous.")
+    private boolean isKeysOnly;
+
     @SuppressWarnings("try") // the resources are only used by being open
     @Override
     public Integer call() throws InterruptedException {
-        KeyRange keys = isPrefix ? KeyRange.of(key) : KeyRange.ofKey(key);
+        KeyRange keys = range();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         output.stopWatchBy(() -> ended.complete(null));
         try (Signals signals = Signals.handle(signal -> ended.complete(null));
                 StateClient client = cluster.withoutSession();
-                KeyWatch watch = begin(client, hasPrevious ? keys.withPrevious() : keys, new Printer(client, ended))) {
-            KeyRange sample = keys.first(1).withValuesUpTo(1);
+                KeyWatch watch = begin(client, keys, new Printer(client, ended))) {
+            KeyRange sample = keys.first(1);
             new WatchContact(
                             () -> client.keyValues().pageAsync(sample, ReadConsistency.LINEARIZABLE),
                             WatchContact.notesTo(output))
@@ -78,6 +81,17 @@ final class KvWatchCommand extends ClusterCommand {
                     "the watch ended: " + cause.getMessage(),
                     e);
         }
+    }
+
+    private KeyRange range() {
+        if (isKeysOnly && hasPrevious) {
+            throw new CommandFailure(ExitCode.USAGE, "--keys-only omits all values, so it excludes --previous");
+        }
+        KeyRange keys = isPrefix ? KeyRange.of(key) : KeyRange.ofKey(key);
+        if (isKeysOnly) {
+            return keys.keysOnly();
+        }
+        return hasPrevious ? keys.withPrevious() : keys;
     }
 
     private KeyWatch begin(StateClient client, KeyRange keys, KeyChangeListener listener) {
@@ -106,7 +120,7 @@ final class KvWatchCommand extends ClusterCommand {
                 output.note(reason(changes.kind()) + ", so all keys follow again");
             }
             JsonObject json = new JsonObject()
-                    .withAll(KeyJson.of(changes))
+                    .withAll(KeyJson.of(changes, isKeysOnly))
                     .with(
                             "cursor",
                             Cursor.of(changes.revision(), client.generation()).toString());
@@ -144,10 +158,17 @@ final class KvWatchCommand extends ClusterCommand {
                     hasPrevious ? previous(change) : "",
                     text(change.value())));
         }
-        return rows.isEmpty() ? List.of() : output.fittedTable(rows, SHORTEST_VALUE);
+        if (rows.isEmpty()) {
+            return List.of();
+        }
+        // Only a value may be shortened.
+        return isKeysOnly ? Output.table(rows) : output.fittedTable(rows, SHORTEST_VALUE);
     }
 
     private List<String> row(String revision, String change, String name, String before, String value) {
+        if (isKeysOnly) {
+            return List.of(revision, change, name);
+        }
         // Each call of the listener has a table of its own, and these columns are mostly below those of the one before.
         String padded = padded(name, KEY_COLUMNS);
         return hasPrevious

@@ -25,13 +25,20 @@ public final class KeyJson {
 
     /** The value of a key, or that it has none. */
     public static Map<String, Object> of(String key, Optional<KeyValue> found) {
-        return new JsonObject().with("key", key).withAll(found.map(KeyJson::of).orElse(Map.of("exists", false)));
+        return of(key, found, false);
     }
 
-    private static Map<String, Object> of(KeyValue value) {
+    /** The same, or with everything but the value. */
+    public static Map<String, Object> of(String key, Optional<KeyValue> found, boolean isKeysOnly) {
+        return new JsonObject()
+                .with("key", key)
+                .withAll(found.map(value -> of(value, isKeysOnly)).orElse(Map.of("exists", false)));
+    }
+
+    private static Map<String, Object> of(KeyValue value, boolean isKeysOnly) {
         return new JsonObject()
                 .with("exists", true)
-                .withAll(value(value.value()))
+                .withAll(isKeysOnly ? Map.of() : value(value.value()))
                 .withAll(history(value.revision(), value.createRevision(), value.version()))
                 .withAll(life(value.session(), value.remaining()));
     }
@@ -168,13 +175,13 @@ public final class KeyJson {
     // ---- watches ---------------------------------------------------------------------------------------------------
 
     /** What a watch tells at once. The field {@code event} is {@code list} for all keys, or else {@code changes}. */
-    public static Map<String, Object> of(KeyChanges changes) {
+    public static Map<String, Object> of(KeyChanges changes, boolean isKeysOnly) {
         return new JsonObject()
                 .withAll(eventStart(changes.kind(), changes.revision()))
                 .with(
                         "keys",
                         changes.changes().stream()
-                                .map(change -> of(change, changes.areAllKeys()))
+                                .map(change -> of(change, changes.areAllKeys(), isKeysOnly))
                                 .toList());
     }
 
@@ -187,23 +194,18 @@ public final class KeyJson {
                 .with("revision", revision);
     }
 
-    /** A key with its whole value, as in the list of a watch. */
-    public static Map<String, Object> watched(KeyInfo key) {
-        return new JsonObject()
-                .with("key", key.key())
-                .with("exists", true)
-                .withAll(value(key.value()))
-                .withAll(history(key.revision(), key.createRevision(), key.version()))
-                .withAll(life(key.session(), key.remaining()));
+    /** A key as in the list of a watch: with its whole value, or without any. */
+    public static Map<String, Object> watched(KeyInfo key, boolean isKeysOnly) {
+        return of(key.key(), Optional.of(key.shown()), isKeysOnly);
     }
 
-    private static Map<String, Object> of(KeyChange change, boolean isListed) {
-        JsonObject json = new JsonObject().withAll(of(change.key(), change.value()));
+    private static Map<String, Object> of(KeyChange change, boolean isListed, boolean isKeysOnly) {
+        JsonObject json = new JsonObject().withAll(of(change.key(), change.value(), isKeysOnly));
         return isListed
                 ? json
                 : json.with("change", name(change.kind()))
                         .with("revision", change.revision())
-                        .withPresent("previous", change.previous().map(KeyJson::of));
+                        .withPresent("previous", change.previous().map(value -> of(value, isKeysOnly)));
     }
 
     /** A constant in lower case, such as {@code session_ended}. */

@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * What has happened to a key.
  *
- * @param value empty if the key was deleted, by a client or by itself
+ * @param value empty if the key was deleted, by a client or by itself. Without the bytes in a watch of
+ *     {@link KeyRange#keysOnly}
  * @param previous the value before. Empty if there was none, or if the watch does not ask for it; see {@link KeyRange#withPrevious}
  * @param revision the log index of the entry that made this change
  */

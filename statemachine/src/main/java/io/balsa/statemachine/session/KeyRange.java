@@ -13,7 +13,7 @@ import java.util.Objects;
  * }</pre>
  */
 public final class KeyRange {
-    private static final KeyRange ALL = new KeyRange("", false, "", "", "", Integer.MAX_VALUE, 0, 0, false);
+    private static final KeyRange ALL = new KeyRange("", false, "", "", "", Integer.MAX_VALUE, 0, 0, false, false);
 
     private final String prefix;
     private final boolean onlyThisKey;
@@ -24,6 +24,7 @@ public final class KeyRange {
     private final int valueBytes;
     private final long revision;
     private final boolean withPrevious;
+    private final boolean keysOnly;
 
     private KeyRange(
             String prefix,
@@ -34,7 +35,8 @@ public final class KeyRange {
             int most,
             int valueBytes,
             long revision,
-            boolean withPrevious) {
+            boolean withPrevious,
+            boolean keysOnly) {
         this.prefix = prefix;
         this.onlyThisKey = onlyThisKey;
         this.fromKey = fromKey;
@@ -44,6 +46,7 @@ public final class KeyRange {
         this.valueBytes = valueBytes;
         this.revision = revision;
         this.withPrevious = withPrevious;
+        this.keysOnly = keysOnly;
     }
 
     /**
@@ -78,13 +81,15 @@ public final class KeyRange {
     }
 
     private KeyRange with(String ofPrefix, boolean isOneKey, String from, String before) {
-        return new KeyRange(ofPrefix, isOneKey, from, before, afterKey, most, valueBytes, revision, withPrevious);
+        return new KeyRange(
+                ofPrefix, isOneKey, from, before, afterKey, most, valueBytes, revision, withPrevious, keysOnly);
     }
 
     /** Only the keys that follow this one, for example the last key of an earlier list. The key itself need not exist. */
     public KeyRange after(String key) {
         Objects.requireNonNull(key, "key");
-        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, key, most, valueBytes, revision, withPrevious);
+        return new KeyRange(
+                prefix, onlyThisKey, fromKey, beforeKey, key, most, valueBytes, revision, withPrevious, keysOnly);
     }
 
     /** The keys that follow this page, as they were at its revision. */
@@ -110,10 +115,13 @@ public final class KeyRange {
     public KeyRange first(int count) {
         positive("count", count);
         return new KeyRange(
-                prefix, onlyThisKey, fromKey, beforeKey, afterKey, count, valueBytes, revision, withPrevious);
+                prefix, onlyThisKey, fromKey, beforeKey, afterKey, count, valueBytes, revision, withPrevious, keysOnly);
     }
 
-    /** Also the values. All of them must fit into the memory of this process. A watch always has them. */
+    /**
+     * Also the values. All of them must fit into the memory of this process. A watch has them anyway, unless it is
+     * {@link #keysOnly}.
+     */
     public KeyRange withValues() {
         return withValuesUpTo(Integer.MAX_VALUE);
     }
@@ -126,7 +134,8 @@ public final class KeyRange {
      */
     public KeyRange withValuesUpTo(int bytes) {
         positive("bytes", bytes);
-        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, bytes, revision, withPrevious);
+        return new KeyRange(
+                prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, bytes, revision, withPrevious, false);
     }
 
     /**
@@ -140,17 +149,29 @@ public final class KeyRange {
         if (index < 0) {
             throw new IllegalArgumentException("a revision can't be negative, like " + index);
         }
-        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, valueBytes, index, withPrevious);
+        return new KeyRange(
+                prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, valueBytes, index, withPrevious, keysOnly);
     }
 
     /** A watch also tells the value before each change. */
     public KeyRange withPrevious() {
-        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, valueBytes, revision, true);
+        return new KeyRange(
+                prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, valueBytes, revision, true, keysOnly);
     }
 
-    /** The same keys without their values. */
+    /**
+     * No values, not even in a watch: for a client that only needs to know which keys have changed. Each
+     * {@link KeyValue} of the watch has its revisions and version, and an empty array in place of the value. Such a
+     * watch can't have {@linkplain #withPrevious previous values}.
+     */
+    public KeyRange keysOnly() {
+        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, 0, revision, withPrevious, true);
+    }
+
+    /** The same keys without their values in a list. For a watch, use {@link #keysOnly}. */
     public KeyRange withoutValues() {
-        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, 0, revision, withPrevious);
+        return new KeyRange(
+                prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, 0, revision, withPrevious, keysOnly);
     }
 
     private static void positive(String what, int value) {
@@ -210,6 +231,11 @@ public final class KeyRange {
     /** Whether a watch reports {@linkplain #withPrevious previous values}. */
     public boolean hasPrevious() {
         return withPrevious;
+    }
+
+    /** Whether a watch {@linkplain #keysOnly omits the values}. */
+    public boolean isKeysOnly() {
+        return keysOnly;
     }
 
     @Override

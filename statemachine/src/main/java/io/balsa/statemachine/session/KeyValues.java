@@ -129,8 +129,10 @@ public interface KeyValues {
      * across failovers and lost sessions. Where the cluster can't tell each change, the listener gets all keys again, with the reason; see
      * {@link KeyChanges.Kind}.
      *
-     * @param range without {@link KeyRange#first}. With {@link KeyRange#atRevision}, the watch begins with the keys of that revision
-     * @throws IllegalArgumentException if the range has only the first keys
+     * @param range without {@link KeyRange#first}. With {@link KeyRange#atRevision}, the watch begins with the keys of
+     *     that revision. With {@link KeyRange#keysOnly}, the cluster sends no values
+     * @throws IllegalArgumentException if the range has only the first keys, or asks for both previous values and keys
+     *     only
      */
     default KeyWatch watch(KeyRange range, KeyChangeListener listener) {
         throw missing();

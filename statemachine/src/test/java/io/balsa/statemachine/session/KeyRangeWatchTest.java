@@ -27,6 +27,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of several keys over the network. */
 class KeyRangeWatchTest {
@@ -77,6 +79,50 @@ class KeyRangeWatchTest {
                     .containsExactly("told/a", "told/b");
             Awaitility.await().atMost(LONG).until(() -> watch.revision() >= deleted.revision());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWatchOfKeysOnlyGetsEverythingButTheValues(boolean isServerOlder) throws InterruptedException {
+        ObservedServer server = new ObservedServer(CLIENTS.connection(), query -> {
+            if (isServerOlder && query.hasWatchKeys()) {
+                query.getWatchKeysBuilder().clearKeysOnly();
+            }
+        });
+        KeyValues observed = CLIENTS.withoutSession(CLIENTS.through(server), SessionOptions.defaults())
+                .keyValues();
+        KeyValues values = client.keyValues();
+        String key = "names-" + isServerOlder;
+        String large = "x".repeat(10_000);
+        long created = values.put(key, large);
+        BlockingQueue<KeyChanges> names = new LinkedBlockingQueue<>();
+        BlockingQueue<KeyChanges> whole = new LinkedBlockingQueue<>();
+        try (KeyWatch keysOnly = observed.watch(KeyRange.of(key).keysOnly(), names::add);
+                KeyWatch plain = values.watch(KeyRange.of(key).withoutValues(), whole::add)) {
+            assertThat(next(names).changes().get(0).value()).contains(new KeyValue(key, new byte[0], created, created));
+            assertThat(text(next(whole).changes().get(0).value())).isEqualTo(large);
+
+            long written = values.put(key, large);
+            KeyValue changed = next(names).changes().get(0).value().orElseThrow();
+            assertThat(changed).isEqualTo(new KeyValue(key, new byte[0], written, created));
+            assertThat(changed.version()).isEqualTo(2);
+            assertThat(text(next(whole).changes().get(0).value())).isEqualTo(large);
+
+            values.delete(key);
+            assertThat(next(names).changes()).extracting(KeyChange::kind).containsExactly(KeyChange.Kind.DELETED);
+            assertThat(List.of(keysOnly.revision(), plain.revision())).allMatch(revision -> revision >= created);
+        }
+        assertThat(server.responses.stream().anyMatch(response -> response.getSerializedSize() > large.length()))
+                .as("a value was sent")
+                .isEqualTo(isServerOlder);
+    }
+
+    @Test
+    void aWatchOfKeysOnlyHasNoPreviousValues() {
+        assertThatThrownBy(() ->
+                        client.keyValues().watch(KeyRange.of("a").keysOnly().withPrevious(), changes -> {}))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("either keysOnly() or withPrevious()");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.KeyJson;
 import io.balsa.server.json.LockJson;
 import io.balsa.server.json.ServiceJson;
+import io.balsa.statemachine.session.KeyChange;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyListener;
@@ -34,11 +35,13 @@ final class HttpWatches {
     /** {@link EventStream#lastEventId} has it. */
     private static final String LAST_EVENT_ID = "lastEventId";
 
+    private static final String KEYS_ONLY = "keysOnly";
+
     static final List<Route> ROUTES = List.of(
-            new Watched("/v1/watch/key", Inputs.of("name").optional(LAST_EVENT_ID), HttpWatches::key),
+            new Watched("/v1/watch/key", Inputs.of("name").optional(KEYS_ONLY, LAST_EVENT_ID), HttpWatches::key),
             new Watched(
                     "/v1/watch/keys",
-                    Inputs.NONE.optionalOrEmpty("prefix").optional("previous", LAST_EVENT_ID),
+                    Inputs.NONE.optionalOrEmpty("prefix").optional("previous", KEYS_ONLY, LAST_EVENT_ID),
                     HttpWatches::keys),
             new Watched("/v1/watch/lock", Inputs.of("name").optional(LAST_EVENT_ID), HttpWatches::lock),
             new Watched("/v1/watch/services", Inputs.NONE.optional("name", LAST_EVENT_ID), HttpWatches::services));
@@ -82,7 +85,8 @@ final class HttpWatches {
 
     private static AutoCloseable key(StateClient client, ApiRequest request, EventStream events) {
         String key = request.parameter("name");
-        class Values extends Sender implements KeyListener {
+        boolean isKeysOnly = request.isTrue(KEYS_ONLY);
+        class Values extends Sender implements KeyListener, KeyChangeListener {
             private Optional<String> seen = events.lastEventId();
 
             Values() {
@@ -93,16 +97,31 @@ final class HttpWatches {
             public void onValue(Optional<KeyValue> value) {
                 String revision = Long.toString(value.map(KeyValue::revision).orElse(0L));
                 if (!seen.equals(Optional.of(revision))) {
-                    events.send(revision, "key", KeyJson.of(key, value));
+                    events.send(revision, "key", KeyJson.of(key, value, isKeysOnly));
                 }
                 seen = Optional.empty();
             }
+
+            /** Only the latest state counts. A list without the key says that it has no value. */
+            @Override
+            public void onChanges(KeyChanges changes) {
+                onValue(changes.changes().stream()
+                        .reduce((earlier, later) -> later)
+                        .flatMap(KeyChange::value));
+            }
         }
-        return client.watchKey(key, new Values());
+        return isKeysOnly
+                ? client.keyValues().watch(KeyRange.ofKey(key).keysOnly(), new Values())
+                : client.watchKey(key, new Values());
     }
 
     private static AutoCloseable keys(StateClient client, ApiRequest request, EventStream events) {
-        KeyRange prefix = KeyRange.of(request.parameter("prefix", ""));
+        boolean isKeysOnly = request.isTrue(KEYS_ONLY);
+        if (isKeysOnly && request.isTrue("previous")) {
+            throw ApiException.invalid("keysOnly omits all values, so it excludes previous");
+        }
+        KeyRange all = KeyRange.of(request.parameter("prefix", ""));
+        KeyRange prefix = isKeysOnly ? all.keysOnly() : all;
         KeyRange keys = request.isTrue("previous") ? prefix.withPrevious() : prefix;
         KeyValues values = client.keyValues();
         class Changes extends Sender implements PacedListener.OfKeys {
@@ -141,13 +160,13 @@ final class HttpWatches {
                             KeyJson.eventStart(chunk.kind(), chunk.revision()),
                             "keys");
                 }
-                chunked.add((List<?>) KeyJson.of(chunk).get("keys"), isLast);
+                chunked.add((List<?>) KeyJson.of(chunk, isKeysOnly).get("keys"), isLast);
                 chunked = isLast ? null : chunked;
             }
 
             @Override
             public void onChanges(KeyChanges changes) {
-                events.send(Long.toString(changes.revision()), "changes", KeyJson.of(changes));
+                events.send(Long.toString(changes.revision()), "changes", KeyJson.of(changes, isKeysOnly));
             }
         }
         KeyChangeListener listener = new Changes();

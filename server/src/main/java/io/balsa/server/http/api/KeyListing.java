@@ -50,7 +50,7 @@ final class KeyListing {
             page = stream.withCapacity(HttpKeys.memoryOf(KEYS_PER_SUMMARY_PAGE, 0), () -> read(next));
             for (KeyInfo key : page.keys()) {
                 keys++;
-                valueBytes += key.size();
+                valueBytes += sentBytes(key);
             }
             if (reason == KeyChanges.Kind.FIRST_STATE && (keys > MAX_KEYS || valueBytes > MAX_VALUE_BYTES)) {
                 stream.fail(tooLarge());
@@ -60,6 +60,11 @@ final class KeyListing {
         } while (page.more());
         new Pages(reason, page.revision(), keys).send();
         return page.revision();
+    }
+
+    /** The size of the value in the event. */
+    private int sentBytes(KeyInfo key) {
+        return range.isKeysOnly() ? 0 : key.size();
     }
 
     private static ApiException tooLarge() {
@@ -110,7 +115,7 @@ final class KeyListing {
         private boolean sendPage(int limit) {
             KeyPage page = readAtAnyRevision(limit);
             List<KeyInfo> whole = page.keys().stream()
-                    .takeWhile(key -> !KeyJson.isTruncated(key))
+                    .takeWhile(key -> key.beginning().length == sentBytes(key))
                     .toList();
             boolean more = page.more() || whole.size() < page.keys().size();
             missingKeys -= whole.size();
@@ -120,11 +125,16 @@ final class KeyListing {
                 throw new ApiException(
                         503, "unavailable", "the keys changed faster than the client read them; a retry can succeed");
             }
-            event.add(whole.stream().map(KeyJson::watched).toList(), !more);
+            event.add(
+                    whole.stream()
+                            .map(key -> KeyJson.watched(key, range.isKeysOnly()))
+                            .toList(),
+                    !more);
             if (!whole.isEmpty()) {
                 rest = rest.after(whole.get(whole.size() - 1).key());
             }
-            valueBytes = page.keys().stream().mapToInt(KeyInfo::size).reduce(1, Math::max);
+            valueBytes =
+                    page.keys().stream().mapToInt(KeyListing.this::sentBytes).reduce(1, Math::max);
             return more;
         }
 
@@ -133,14 +143,15 @@ final class KeyListing {
          * no key is newer than the revision, and none is missing.
          */
         private KeyPage readAtAnyRevision(int limit) {
+            KeyRange next = (range.isKeysOnly() ? rest : rest.withValuesUpTo(valueBytes)).first(limit);
             try {
-                return read(rest.first(limit).withValuesUpTo(valueBytes));
+                return read(next);
             } catch (CompletionException failure) {
                 if (!(failure.getCause() instanceof CompactedException)) {
                     throw failure;
                 }
                 rest = rest.atRevision(0);
-                return read(rest.first(limit).withValuesUpTo(valueBytes));
+                return read(next.atRevision(0));
             }
         }
     }

@@ -23,7 +23,9 @@ import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestTimeouts;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,10 +90,28 @@ class ListingTest {
         }
         CompletableFuture<KeyChanges> whole = new CompletableFuture<>();
         KeyWatch watch = client.keyValues().watch(KeyRange.of("sizes/"), whole::complete);
-        String expected = JsonWriter.write(KeyJson.of(whole.join()));
+        String expected = JsonWriter.write(KeyJson.of(whole.join(), false));
         watch.close();
         assertThat(arrayOfFirstEvent("/v1/watch/keys?prefix=sizes/"))
                 .isEqualTo(expected.substring(expected.indexOf('[')));
+    }
+
+    /** Each byte of these keys takes three in the request line. */
+    @Test
+    void foldersAndWatchesHaveTheLongestKeys() {
+        String prefix = "é".repeat((int) StateLimit.KEY_BYTES.value() / 2 - 1);
+        List.of("a/", "b/", "cc").forEach(end -> client.keyValues().put(prefix + end, "secret"));
+        String encoded = URLEncoder.encode(prefix, StandardCharsets.UTF_8);
+        String level = "/v1/keys?limit=1&prefix=" + encoded + "&delimiter=";
+
+        assertThat(http.get(level + "/").get("last")).isEqualTo(prefix + "a/");
+        assertThat(http.get(level + "/&after=" + encoded + "a/").get("folders")).isEqualTo(List.of(prefix + "b/"));
+        assertThat(http.get(level + encoded + "dd&after=" + encoded + "a/").get("last"))
+                .isEqualTo(prefix + "b/");
+        assertThat(http.get(level + encoded + "ddd").status()).isEqualTo(400);
+        assertThat(arrayOfFirstEvent("/v1/watch/keys?keysOnly=true&prefix=" + encoded))
+                .contains(prefix + "cc")
+                .doesNotContain("secret");
     }
 
     @Test

@@ -71,7 +71,11 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
             throw new IllegalArgumentException(
                     "a watch has all keys of its range, not only the first " + range.limit());
         }
-        this.range = range.withValues();
+        if (range.isKeysOnly() && range.hasPrevious()) {
+            throw new IllegalArgumentException(
+                    "a watch without values has no previous ones; use either keysOnly() or withPrevious()");
+        }
+        this.range = range.isKeysOnly() ? range : range.withValues();
         this.revision = revision;
         this.listener = listener;
         this.room = room;
@@ -171,6 +175,7 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
                 .setAfterRevision(revision)
                 .setMaxEvents(MAX_EVENTS)
                 .setWithPrevious(range.hasPrevious())
+                .setKeysOnly(range.isKeysOnly())
                 .setInChunks(true)
                 .setSkipEvents(chunkedEvents)
                 .build();
@@ -188,6 +193,9 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         KeyEvents events = answer.getKeyEvents();
         List<KeyChange> changes = events.getEventsList().stream()
                 .filter(event -> range.contains(event.getKey()))
+                // A server of an older version sends the values anyway.
+                .map(event ->
+                        range.isKeysOnly() ? event.toBuilder().clearValue().build() : event)
                 .map(Wire::keyChange)
                 .toList();
         if (events.hasChunk()) {

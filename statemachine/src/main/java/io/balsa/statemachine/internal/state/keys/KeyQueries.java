@@ -1,5 +1,6 @@
 package io.balsa.statemachine.internal.state.keys;
 
+import com.google.protobuf.ByteString;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.Chunk;
 import io.balsa.statemachine.internal.proto.GetKey;
@@ -337,7 +338,7 @@ public final class KeyQueries {
                     && history.revisionAt(position) == revision
                     && bytes <= limits.of(StateLimit.ANSWER_BYTES)) {
                 if (isWatched(history.keyAt(position), prefix, query)) {
-                    KeyEvent event = event(history.get(position), query.getWithPrevious());
+                    KeyEvent event = event(history.get(position), query);
                     bytes += event.getSerializedSize();
                     answer.addEvents(event);
                 }
@@ -379,7 +380,7 @@ public final class KeyQueries {
         int position = entryStart;
         for (; position < end; position++) {
             if (isWatched(history.keyAt(position), prefix, query) && matches++ >= offset) {
-                KeyEvent event = event(history.get(position), query.getWithPrevious());
+                KeyEvent event = event(history.get(position), query);
                 bytes += event.getSerializedSize();
                 if (bytes > limits.maxChunkBytes() && answer.getEventsCount() > 0) {
                     break;
@@ -393,7 +394,7 @@ public final class KeyQueries {
         return Answer.newBuilder().setKeyEvents(answer).build();
     }
 
-    private KeyEvent event(KeyChange change, boolean withPrevious) {
+    private KeyEvent event(KeyChange change, WatchKeys query) {
         KeyEvent.Builder event =
                 KeyEvent.newBuilder().setKeyBytes(change.keyText()).setRevision(change.revision());
         if (change instanceof KeyDeletion deletion) {
@@ -401,13 +402,13 @@ public final class KeyQueries {
         } else {
             KeyValue value = change.after();
             event.setKind(KeyEvent.Kind.WRITTEN)
-                    .setValue(value.value())
+                    .setValue(query.getKeysOnly() ? ByteString.EMPTY : value.value())
                     .setCreateRevision(value.createRevision())
                     .setVersion(keyValues.versionOf(value))
                     .setSession(sessionOf(value))
                     .setRemainingMillis(remainingMillis(value));
         }
-        KeyChange before = withPrevious ? history.previous(change) : null;
+        KeyChange before = query.getWithPrevious() ? history.previous(change) : null;
         if (before != null && before.after() != null) {
             event.setPrevious(stateOf(before.after()));
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Watches of a user who may read only what begins with {@code open/}. */
+/** Watches and lists of a user who may read only what begins with {@code open/}. */
 // A read from a connection can't be interrupted.
 @Timeout(value = TestTimeouts.TEST_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HttpWatchRightsTest {
@@ -47,8 +47,12 @@ class HttpWatchRightsTest {
     }
 
     private static RawConnection watch(String path) {
+        return get("watch/" + path);
+    }
+
+    private static RawConnection get(String path) {
         RawConnection connection = RawConnection.to(node.http());
-        connection.send("GET /v1/watch/" + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+        connection.send("GET /v1/" + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
                 + "Authorization: Basic "
                 + Base64.getEncoder().encodeToString("alice:secret".getBytes(StandardCharsets.UTF_8)) + "\r\n\r\n");
         return connection;
@@ -60,6 +64,8 @@ class HttpWatchRightsTest {
                 "key?name=closed",
                 "keys?prefix=closed",
                 "keys",
+                "key?name=closed&keysOnly=true",
+                "keys?prefix=closed&keysOnly=true",
                 "lock?name=closed",
                 "services?name=closed",
                 "services"
@@ -74,7 +80,21 @@ class HttpWatchRightsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"key?name=open/k", "keys?prefix=open/"})
+    @ValueSource(strings = {"", "open", "opened/", "closed/"})
+    void aListShowsNoFolderOfKeysThatTheUserMayNotRead(String prefix) {
+        application.users().grantRights("reader", List.of(new Grant(Right.READ, "open/")));
+        for (String key : List.of("open/shown/k", "opened/hidden/k", "closed/hidden/k")) {
+            application.keyValues().put(key, "");
+        }
+        try (RawConnection denied = get("keys?delimiter=/&prefix=" + prefix);
+                RawConnection allowed = get("keys?delimiter=/&prefix=open/&after=closed/")) {
+            assertThat(denied.rest()).contains("403 Forbidden").doesNotContain("folders", "hidden");
+            assertThat(allowed.rest()).contains("\"folders\":[\"open/shown/\"]");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key?name=open/k", "keys?prefix=open/", "keys?prefix=open/&keysOnly=true"})
     void aWatchEndsWhenItsUserLosesTheRight(String path) {
         application.users().grantRights("reader", List.of(new Grant(Right.READ, "open/")));
         try (RawConnection connection = watch(path)) {

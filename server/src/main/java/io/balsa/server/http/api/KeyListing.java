@@ -27,7 +27,8 @@ final class KeyListing {
     /** The JSON of a typical key without its value. */
     private static final int KEY_JSON_BYTES = 160;
 
-    private static final int KEYS_PER_SUMMARY_PAGE = 50;
+    /** Even with the longest keys, such a page is a small reservation, which never waits behind large values. */
+    private static final int MAX_PAGE_KEYS = 19;
 
     private final KeyValues values;
     private final KeyRange range;
@@ -43,11 +44,11 @@ final class KeyListing {
     long send(KeyChanges.Kind reason) {
         long keys = 0;
         long valueBytes = 0;
-        KeyRange rest = range.first(KEYS_PER_SUMMARY_PAGE);
+        KeyRange rest = range.first(MAX_PAGE_KEYS);
         KeyPage page;
         do {
             KeyRange next = rest;
-            page = stream.withCapacity(HttpKeys.memoryOf(KEYS_PER_SUMMARY_PAGE, 0), () -> read(next));
+            page = stream.withCapacity(HttpKeys.memoryOf(MAX_PAGE_KEYS, 0), () -> read(next));
             for (KeyInfo key : page.keys()) {
                 keys++;
                 valueBytes += sentBytes(key);
@@ -60,6 +61,10 @@ final class KeyListing {
         } while (page.more());
         new Pages(reason, page.revision(), keys).send();
         return page.revision();
+    }
+
+    static int keysPerPage(int valueBytes) {
+        return Math.max(1, Math.min(MAX_PAGE_KEYS, PAGE_BYTES / (valueBytes + KEY_JSON_BYTES)));
     }
 
     /** The size of the value in the event. */
@@ -100,7 +105,7 @@ final class KeyListing {
             try {
                 boolean more = true;
                 while (more) {
-                    int limit = Math.max(1, PAGE_BYTES / (valueBytes + KEY_JSON_BYTES));
+                    int limit = keysPerPage(valueBytes);
                     more = stream.withCapacity(HttpKeys.memoryOf(limit, valueBytes), () -> sendPage(limit));
                 }
             } catch (RuntimeException failure) {

@@ -71,7 +71,8 @@ public record ClusterHealth(
 
     private String margin() {
         if (survives < 0) {
-            return "and the cluster has stopped";
+            // A voter also counts as failed if only the caller can't reach it.
+            return "which is too few, so the cluster may have stopped";
         }
         return survives == 0
                 ? "and the cluster stops if one more fails"

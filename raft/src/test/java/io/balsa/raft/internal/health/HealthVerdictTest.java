@@ -57,7 +57,8 @@ class HealthVerdictTest {
         assertThat(health().summary(OptionalInt.empty())).endsWith("and the cluster stops if one more fails");
         findings.add(new Health.Finding(ALL.get(2), "log", true, "its disk hangs"));
         assertThat(health().summary(OptionalInt.empty()))
-                .isEqualTo("not healthy: n1 leads, 2 of 5 voters work, and the cluster has stopped");
+                .isEqualTo(
+                        "not healthy: n1 leads, 2 of 5 voters work, which is too few, so the cluster may have stopped");
     }
 
     @Test

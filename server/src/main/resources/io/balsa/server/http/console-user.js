@@ -27,7 +27,8 @@ function setUser({name, rights}) {
   if (name === user.name && JSON.stringify(rights) === JSON.stringify(user.rights)) return;
   if (user.name !== undefined && name !== user.name) {
     for (const poller of Poller.all) poller.clear();
-    document.dispatchEvent(new Event('userchange'));
+    // What was read without a user is no secret, so its draft outlasts the start of authentication.
+    if (user.name !== '') document.dispatchEvent(new Event('userchange'));
   }
   Object.assign(user, {name, rights});
   show(element('user-name'), printable(name));

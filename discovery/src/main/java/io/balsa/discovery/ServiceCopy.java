@@ -37,6 +37,7 @@ final class ServiceCopy implements RegistryListener {
     private final ServiceSelection selection;
     private final String registry;
     private final SavedLists saved;
+    private final Executor threads;
     /** Completed with the first list; exceptionally if the registry refuses the watch. */
     private final CompletableFuture<Void> first = new CompletableFuture<>();
 
@@ -61,6 +62,7 @@ final class ServiceCopy implements RegistryListener {
         this.selection = selection;
         this.registry = registry;
         this.saved = saved;
+        this.threads = threads;
         this.deliveries = new BatchingExecutor(threads);
     }
 
@@ -101,7 +103,7 @@ final class ServiceCopy implements RegistryListener {
         }
         receivers.add(receiver);
         if (first.isDone()) {
-            receiver.offer(new Listed(renewed(), isListed ? Reason.FIRST : Reason.SAVED, 0), deliveries);
+            receiver.offer(new Listed(renewed(), isListed ? Reason.FIRST : Reason.SAVED, 0), threads);
         }
         return true;
     }

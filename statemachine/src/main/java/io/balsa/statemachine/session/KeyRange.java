@@ -127,7 +127,7 @@ public final class KeyRange {
     }
 
     /**
-     * Also the beginnings of the values.
+     * Also the beginnings of the values. This undoes {@link #keysOnly}.
      *
      * @param bytes how much of each value the list has at most
      * @throws IllegalArgumentException if it is not positive

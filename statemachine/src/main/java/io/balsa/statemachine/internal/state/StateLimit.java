@@ -24,8 +24,7 @@ public enum StateLimit {
     // Transactions. A client checks these limits too.
     TRANSACTION_CONDITIONS(1_000), // conditions of a transaction
     TRANSACTION_ACTIONS(1_000), // actions for one of its two outcomes
-    TRANSACTION_BYTES(
-            (1 << 20) + (3 << 10)), // all of it; the same for the values that it reads. The largest value fits in
+    TRANSACTION_BYTES((1 << 20) + (3 << 10)), // all of it; the same for the values that it reads
     TRANSACTION_LISTS(100), // conditions that compare a list of keys
     TRANSACTION_LISTED_KEYS(10_000), // keys in all these lists together
 

@@ -29,8 +29,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ChildPages extends RevisionPages<KeyChildren> {
     /**
-     * For a server that does not skip folders: a key that may lie directly below the prefix, and one that may begin a
-     * folder.
+     * The fewest keys to request from a server that does not skip folders. One may lie directly below the prefix, and
+     * the next may begin a folder.
      */
     private static final int MIN_READ_KEYS = 2;
 

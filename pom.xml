@@ -1019,6 +1019,8 @@
                     <!-- Spring's starters bring these. If Balsa's starter named them, Maven could prefer its versions to the application's. -->
                     <dependency>org.springframework*</dependency>
                     <dependency>jakarta.annotation</dependency>
+                    <!-- netty-handler brings it. Netty 4.1 has no such artifact, so naming it would mix two versions. -->
+                    <dependency>io.netty:netty-codec-base</dependency>
                   </ignoredUsedUndeclaredDependencies>
                 </configuration>
               </execution>

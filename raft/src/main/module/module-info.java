@@ -2,6 +2,7 @@
 module io.balsa.raft {
     requires com.google.protobuf;
     requires io.netty.buffer;
+    requires io.netty.codec;
     requires io.netty.common;
     requires io.netty.handler;
     requires io.netty.transport;

@@ -39,7 +39,7 @@
     <module>raft</module>
     <module>statemachine</module>
     <module>verification/fuzz</module>
-    <module>integrations/backends</module>
+    <module>backends</module>
     <module>lock</module>
     <module>discovery</module>
     <module>verification/contracts</module>

@@ -27,7 +27,7 @@ final class Application {
             Map.entry("balsa-bom", "integrations/bom"),
             Map.entry("balsa-raft", "raft"),
             Map.entry("balsa-statemachine", "statemachine"),
-            Map.entry("balsa-backends", "integrations/backends"),
+            Map.entry("balsa-backends", "backends"),
             Map.entry("balsa-lock", "lock"),
             Map.entry("balsa-discovery", "discovery"),
             Map.entry("balsa-transaction", "transaction"),

@@ -34,7 +34,7 @@ class LibrariesIT {
     private static final List<String> MODULES = List.of(
             "raft",
             "statemachine",
-            "integrations/backends",
+            "backends",
             "lock",
             "discovery",
             "cap",

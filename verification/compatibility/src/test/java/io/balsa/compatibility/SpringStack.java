@@ -40,7 +40,7 @@ enum SpringStack {
                         "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
                         "-Dmdep.outputFile=" + resolved);
         List<Path> path = new ArrayList<>(List.of(STARTER.resolve("target/classes")));
-        Stream.concat(Stream.of("raft", "statemachine", "integrations/backends", "lock"), Stream.of(modules))
+        Stream.concat(Stream.of("raft", "statemachine", "backends", "lock"), Stream.of(modules))
                 .map(module -> Application.ROOT.resolve(module).resolve("target/classes"))
                 .forEach(path::add);
         Stream.of(Files.readString(resolved).split(File.pathSeparator))

@@ -21,7 +21,7 @@ class CheckScriptTest {
 
     @Test
     void aThoroughCheckAddsIndirectDependentsAndSlowTests() throws Exception {
-        List<String> plan = plan(0, "--thorough", "integrations/backends");
+        List<String> plan = plan(0, "--thorough", "backends");
         assertThat(plan).hasSize(2).allSatisfy(line -> assertThat(line)
                 .contains(" lock ", " cap ", " server ")
                 .doesNotContain(" raft ", " statemachine "));

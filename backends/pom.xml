@@ -8,7 +8,6 @@
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>balsa-backends</artifactId>

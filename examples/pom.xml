@@ -52,7 +52,7 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- The SQLite recipe of docs/disk-state.md. -->
+    <!-- The SQLite recipe of docs/reference/disk-state.md. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>

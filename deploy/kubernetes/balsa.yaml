@@ -3,7 +3,7 @@
 #   kubectl apply -f balsa.yaml
 # For certificates of your own, create the Secret balsa-tls instead, uncomment the lines that begin with #tls, and delete
 # those that end with #key.
-# Prefer Kustomize, as in docs/kubernetes.md: with this file alone, `kubectl rollout undo` can't undo an edit of the ConfigMap.
+# Prefer Kustomize, as in docs/operations/kubernetes.md: with this file alone, `kubectl rollout undo` can't undo an edit of the ConfigMap.
 apiVersion: v1
 kind: Service
 metadata:
@@ -85,7 +85,7 @@ metadata:
   labels: {app: balsa}
 spec:
   serviceName: balsa
-  # Raise this together with `nodes` in the ConfigMap, but lower it in a later apply: see "Scale and upgrade" in docs/kubernetes.md.
+  # Raise this together with `nodes` in the ConfigMap, but lower it in a later apply: see "Scale and upgrade" in docs/operations/kubernetes.md.
   replicas: 3
   # A new cluster begins when all its nodes have met, so none may wait for another.
   podManagementPolicy: Parallel

@@ -1,5 +1,5 @@
 # Alert rules for Balsa. Add this file to `rule_files` in the configuration of Prometheus.
-# docs/monitoring.md says what to do about each alert.
+# docs/operations/monitoring.md says what to do about each alert.
 groups:
   - name: balsa
     rules:
@@ -146,7 +146,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} fails {{ $value | humanize }} requests a second ({{ $labels.kind }}, {{ $labels.reason }})"
-          description: "docs/monitoring.md explains the reasons."
+          description: "docs/operations/monitoring.md explains the reasons."
       # The standby of an election waits for its lock as long as the leader is healthy, and looks like any other waiter.
       # To use this rule, replace the two names with those of all locks that have standbys, and uncomment it.
       # It needs the names of locks, which Prometheus gets only if it may list all locks.

@@ -1,4 +1,4 @@
-# Three nodes on one machine, and their clients, share this file. docs/configuration.md explains the keys.
+# Three nodes on one machine, and their clients, share this file. docs/reference/configuration.md explains the keys.
 # Start each node with its number: NODE=1 balsa serve --config distributed-system.yaml
 cluster:
   id: shop

@@ -1,4 +1,4 @@
-# Nightly backups to a volume of their own; see docs/kubernetes.md#schedule-backups.
+# Nightly backups to a volume of their own; see docs/operations/kubernetes.md#schedule-backups.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

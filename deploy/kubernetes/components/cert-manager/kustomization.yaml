@@ -1,5 +1,5 @@
 # Mounts a Secret of cert-manager under the file names that the component tls expects.
-# List this component after tls and backup; see docs/kubernetes.md#use-cert-manager.
+# List this component after tls and backup; see docs/operations/kubernetes.md#use-cert-manager.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

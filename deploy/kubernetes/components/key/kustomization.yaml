@@ -1,4 +1,4 @@
-# TLS with the cluster key in the Secret balsa-key; see docs/kubernetes.md#deploy-on-kubernetes.
+# TLS with the cluster key in the Secret balsa-key; see docs/operations/kubernetes.md#deploy-on-kubernetes.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:

@@ -1,5 +1,5 @@
 # STOPS THE CLUSTER. Each pod keeps its image, volume and Secrets, but runs no node, so that offline commands can use its data.
-# List this component last; see docs/kubernetes.md#restore-a-backup-or-recover-from-a-lost-majority.
+# List this component last; see docs/operations/kubernetes.md#restore-a-backup-or-recover-from-a-lost-majority.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

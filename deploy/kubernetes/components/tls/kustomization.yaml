@@ -1,4 +1,4 @@
-# mTLS with the Secret balsa-tls, in place of the component key; see docs/kubernetes.md#enable-tls-on-kubernetes.
+# mTLS with the Secret balsa-tls, in place of the component key; see docs/operations/kubernetes.md#enable-tls-on-kubernetes.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Every {@code cap} option. {@code docs/cap.md} says what each of them means. */
+/** Every {@code cap} option. {@code docs/reference/cap.md} says what each of them means. */
 public enum CapKey {
     STRATEGY("cap.strategy", "`cp`, `ap` or `ca`", "cp"),
     SERVICES("cap.services", "mapping of prefixes to `cp` or `ap`", "none"),

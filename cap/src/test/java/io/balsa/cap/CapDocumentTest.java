@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/cap.md} promises. */
+/** What {@code docs/reference/cap.md} promises. */
 class CapDocumentTest {
-    private static final Path DOCUMENT = Path.of("../docs/cap.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/cap.md");
 
     @Test
     void theReferenceNamesEachOption() throws IOException {

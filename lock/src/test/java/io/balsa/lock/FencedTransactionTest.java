@@ -11,7 +11,7 @@ import io.balsa.statemachine.transaction.TransactionResult;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The example of {@code docs/transactions.md}: who has lost the lock changes nothing. */
+/** The example of {@code docs/reference/transactions.md}: who has lost the lock changes nothing. */
 class FencedTransactionTest {
     private static TransactionResult sell(Session session, LockLease lease, long version) {
         return session.transaction()

@@ -9,7 +9,8 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * The metrics of one member of a group, for a registry of Micrometer. {@code docs/monitoring.md} describes each. Thread-safe.
+ * The metrics of one member of a group, for a registry of Micrometer. {@code docs/operations/monitoring.md} describes
+ * each. Thread-safe.
  *
  * <pre>{@code
  * new GroupMetrics(group).bindTo(registry);

@@ -144,7 +144,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      * state. Cancelling the future does not take the command back.
      *
      * <p>Each call is a new command. If your own clients retry, for example at another member, the state must
-     * recognize their request IDs; see docs/migrating.md#deduplicate-your-clients-retries.
+     * recognize their request IDs; see docs/reference/migrating.md#deduplicate-your-clients-retries.
      *
      * <p>Until all members run a version of Balsa with this guarantee, commands may overtake each other, and a failover leaves outcomes unknown.
      *

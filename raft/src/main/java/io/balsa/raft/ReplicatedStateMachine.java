@@ -72,7 +72,7 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             throw new IllegalStateException("the function that makes the state returned the same "
                     + state.getClass().getSimpleName()
                     + " again; it must make a new one at each call, with an empty store of its own."
-                    + " For a store that exists only once, see docs/migrating.md#keep-a-singleton-store");
+                    + " For a store that exists only once, see docs/reference/migrating.md#keep-a-singleton-store");
         }
         return fresh;
     }

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 final class SharedStoreCheck {
     static final String REMEDY = "Let the supplier of the state create a new, empty store at each call."
-            + " For a store that exists only once, see docs/migrating.md#keep-a-singleton-store";
+            + " For a store that exists only once, see docs/reference/migrating.md#keep-a-singleton-store";
 
     /** How far a timestamp can change the size of a state. Compression adds up to a hundredth of that size. */
     private static final int MAX_STAMP_BYTES = 16;

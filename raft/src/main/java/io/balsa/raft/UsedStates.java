@@ -54,7 +54,7 @@ final class UsedStates {
                         + " Each start replays the log, so it needs a new object with an empty store;"
                         + " a new wrapper around the same data would get the commands twice."
                         + " Empty the store first, or restart the process if that empties it."
-                        + " See docs/migrating.md#keep-a-singleton-store");
+                        + " See docs/reference/migrating.md#keep-a-singleton-store");
             }
             USED.add(new WeakReference<>(state));
         }

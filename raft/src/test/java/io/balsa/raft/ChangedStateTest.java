@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows "Change your state machine" in docs/library.md. */
+/** Follows "Change your state machine" in docs/guide/library.md. */
 @Tag("slow")
 class ChangedStateTest extends GroupFixture {
     private final Members members = new Members("n1", "n2", "n3");

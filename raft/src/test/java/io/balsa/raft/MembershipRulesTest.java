@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Edits lists as docs/membership.md says, and does what it forbids. */
+/** Edits lists as docs/operations/membership.md says, and does what it forbids. */
 @Tag("slow")
 class MembershipRulesTest extends GroupFixture {
     private final Members members = new Members("n1", "n2", "n3", "n4", "n5");

@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-// The state of docs/library.md that has changed. ChangedStateTest upgrades a group to it.
+// The state of docs/guide/library.md that has changed. ChangedStateTest upgrades a group to it.
 // The example begins here.
 final class Payments implements ReplicatedState {
     static final byte PAY = 1;

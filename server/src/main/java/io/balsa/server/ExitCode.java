@@ -14,7 +14,7 @@ import io.balsa.statemachine.session.SessionExpiredException;
 import java.util.Optional;
 
 /**
- * The exit codes of {@code balsa}. {@code docs/troubleshooting.md} says what each of them means.
+ * The exit codes of {@code balsa}. {@code docs/operations/troubleshooting.md} says what each of them means.
  *
  * <p>Balsa's own codes are 80 and above. {@code lock run} ends with the code of its command, and few programs use codes that
  * high.

@@ -114,7 +114,7 @@ class DeliveryTest {
         String advertised = ServerConfig.read(Files.writeString(directory.resolve("balsa.yaml"), filled))
                 .clientAddress();
         assertThat(advertised).isEqualTo("balsa-1.balsa.default.svc");
-        assertThat(Repository.lines("docs/kubernetes.md"))
+        assertThat(Repository.lines("docs/operations/kubernetes.md"))
                 .anyMatch(
                         line -> line.startsWith("balsa certificates create") && line.contains("," + advertised + ","));
     }
@@ -124,7 +124,7 @@ class DeliveryTest {
         Object pod = at(kubernetes(true).get("StatefulSet"), "spec", "template", "spec");
         Map<?, ?> mount = named(at(container(pod), "volumeMounts"), "tls");
         String secret = (String) at(named(at(pod, "volumes"), "tls"), "secret", "secretName");
-        String command = String.join(" ", Repository.lines("docs/kubernetes.md"));
+        String command = String.join(" ", Repository.lines("docs/operations/kubernetes.md"));
         assertThat(command).contains("kubectl create secret generic " + secret);
         for (Object variable : (List<?>) at(container(pod), "env")) {
             if (((String) at(variable, "name")).startsWith("BALSA_TLS_")) {

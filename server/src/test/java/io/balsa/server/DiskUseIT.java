@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The data directory of a node stays within the bound that docs/operations.md states. */
+/** The data directory of a node stays within the bound that docs/operations/operations.md states. */
 @Tag("full")
 class DiskUseIT {
     /** 2.5 B + 400 MiB of log, which also holds if the snapshot writer is slow, and two snapshots. */

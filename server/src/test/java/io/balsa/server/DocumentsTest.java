@@ -42,10 +42,10 @@ class DocumentsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, server, EmbeddingExample",
-        "docs/library.md, server, Prices",
-        "docs/library.md, raft, Payments",
-        "docs/library.md, raft, OrderNumbers",
-        "docs/many-groups.md, server, ManyGroupsExample",
+        "docs/guide/library.md, server, Prices",
+        "docs/guide/library.md, raft, Payments",
+        "docs/guide/library.md, raft, OrderNumbers",
+        "docs/reference/many-groups.md, server, ManyGroupsExample",
     })
     void theExamplesAreThoseThatCompile(String document, String module, String type) {
         List<String> source = Repository.lines(module + "/src/test/java/io/balsa/" + module + "/" + type + ".java");
@@ -76,15 +76,15 @@ class DocumentsTest {
     @Test
     void theExampleOfATestIsTheOneThatRuns() {
         List<String> source = Repository.lines("verification/testing/src/test/java/io/balsa/testing/OrdersTest.java");
-        assertThat(Repository.lines("docs/embedding.md"))
+        assertThat(Repository.lines("docs/guide/embedding.md"))
                 .containsSequence(source.subList(
-                        indexOf(source, "// docs/embedding.md begins here.") + 1,
-                        indexOf(source, "// docs/embedding.md ends here.")));
+                        indexOf(source, "// docs/guide/embedding.md begins here.") + 1,
+                        indexOf(source, "// docs/guide/embedding.md ends here.")));
     }
 
     @Test
     void theCommandReferenceMatchesTheHelp() throws IOException {
-        List<String> reference = Repository.lines("docs/commands.md");
+        List<String> reference = Repository.lines("docs/reference/commands.md");
         List<String> actual = new ArrayList<>(reference.subList(0, reference.indexOf("## balsa")));
         List<String> help = new ArrayList<>();
         describe(Balsa.commandLine(), help);
@@ -105,7 +105,7 @@ class DocumentsTest {
         actual.addAll(withoutRepeatedOptions(text).lines().toList());
         Path written = Files.write(Path.of("target", "commands.md"), actual);
         assertThat(reference)
-                .as("docs/commands.md; its right content is in server/%s", written)
+                .as("docs/reference/commands.md; its right content is in server/%s", written)
                 .containsExactlyElementsOf(actual);
     }
 
@@ -216,7 +216,7 @@ class DocumentsTest {
 
     @Test
     void theTableOfHttpErrorsHasEachStatusAndCode() throws IOException {
-        List<String> rows = Repository.lines("docs/http-api.md").stream()
+        List<String> rows = Repository.lines("docs/reference/http-api.md").stream()
                 .filter(line -> line.matches("\\| \\d{3}[, ].*"))
                 .toList();
         assertThat(matchesIn("server/src/main/java/io/balsa/server/http", HTTP_ERROR))
@@ -235,7 +235,7 @@ class DocumentsTest {
                 .flatMap(line -> Stream.of(line.group(1).strip().split(" \\| ")))
                 .map(pattern -> pattern.replace("/*", "").replace('/', ' '))
                 .toList();
-        String manual = Files.readString(Repository.file("docs/operations.md"));
+        String manual = Files.readString(Repository.file("docs/operations/operations.md"));
         assertThat(commands).contains("kv", "backup save").allSatisfy(command -> assertThat(
                         manual.substring(manual.indexOf("## Command start-up time")))
                 .contains("`" + command + "`"));

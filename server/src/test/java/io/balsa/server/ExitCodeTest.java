@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ExitCodeTest {
     @Test
     void theReferenceMatchesTheCodes() {
-        assertThat(Repository.lines("docs/troubleshooting.md"))
+        assertThat(Repository.lines("docs/operations/troubleshooting.md"))
                 .filteredOn(line -> line.matches("\\| \\d+ \\| .+ \\|"))
                 .map(line -> Integer.valueOf(line.split("[| ]+", -1)[1]))
                 .containsExactlyElementsOf(

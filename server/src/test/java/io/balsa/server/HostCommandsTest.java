@@ -459,7 +459,7 @@ class HostCommandsTest {
         balsa("health --wait 1m").succeeded();
     }
 
-    /** The steps of docs/migrating.md. */
+    /** The steps of docs/reference/migrating.md. */
     @Test
     void existingDataIsImportedAsANewGroup() throws IOException {
         Count loaded = new Count();

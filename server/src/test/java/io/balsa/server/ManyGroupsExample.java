@@ -8,7 +8,7 @@ import io.balsa.raft.tls.TlsOptions;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The example of many groups in docs/many-groups.md. It only has to compile. */
+/** The example of many groups in docs/reference/many-groups.md. It only has to compile. */
 final class ManyGroupsExample {
     private ManyGroupsExample() {}
 

@@ -37,7 +37,7 @@ class PlainWordsTest {
         assertThat(files)
                 .contains(
                         "README.md",
-                        "docs/locks.md",
+                        "docs/guide/locks.md",
                         "examples/spring-boot/README.md",
                         "raft/src/main/java/io/balsa/raft/internal/core/RaftCore.java",
                         "raft/src/main/proto/balsa/client.proto",

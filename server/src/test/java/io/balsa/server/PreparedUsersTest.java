@@ -36,7 +36,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Follows "Prepare users for running applications" in docs/security.md on three nodes with a cluster key. */
+/**
+ * Follows "Prepare users for running applications" in docs/operations/security.md on three nodes with a cluster key.
+ */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class PreparedUsersTest {

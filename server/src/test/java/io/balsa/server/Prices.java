@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.TreeMap;
 
-// The replicated map of docs/library.md. PricesTest runs it on three JVMs.
+// The replicated map of docs/guide/library.md. PricesTest runs it on three JVMs.
 @SuppressWarnings("DefaultCharset") // That of the terminal.
 // The example begins here.
 final class Prices implements ReplicatedState {

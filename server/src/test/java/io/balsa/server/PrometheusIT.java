@@ -134,7 +134,7 @@ class PrometheusIT {
                     directory.resolve("balsa-token"),
                     Cli.runAt(cluster.addresses(), "user", "token", "ops", option, "--timeout=1m")
                             .succeeded());
-            String page = Files.readString(Repository.file("docs/monitoring.md"));
+            String page = Files.readString(Repository.file("docs/operations/monitoring.md"));
             int start = page.indexOf("rule_files:");
             String configuration = page.substring(start, page.indexOf("```", start))
                     .replaceFirst("targets: .*", "targets: ['" + cluster.httpAddress("n1") + "']")

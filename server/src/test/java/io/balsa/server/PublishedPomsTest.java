@@ -133,7 +133,7 @@ class PublishedPomsTest {
                             .as(module)
                             .isEqualTo(version);
                 });
-        assertThat(Repository.lines("docs/spring-boot.md")).contains("  <version>" + version + "</version>");
+        assertThat(Repository.lines("docs/guide/spring-boot.md")).contains("  <version>" + version + "</version>");
         assertThat(Repository.lines("docs/internals/releasing.md"))
                 .anyMatch(line -> line.startsWith("from=" + version + " "));
     }

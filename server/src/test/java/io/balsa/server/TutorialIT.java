@@ -44,7 +44,7 @@ class TutorialIT {
 
     @Test
     void eachStepPrintsWhatThePageShows() throws IOException {
-        String page = Files.readString(Repository.file("docs/tutorial.md"));
+        String page = Files.readString(Repository.file("docs/guide/tutorial.md"));
         for (String address : List.of("localhost:7121", "localhost:7122", "localhost:7123")) {
             assertThat(page).contains(address);
             page = page.replace(address, "localhost:" + LocalPorts.free());

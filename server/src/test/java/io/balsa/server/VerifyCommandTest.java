@@ -45,7 +45,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** A replica of each product differs, is named, and is rebuilt as docs/operations.md says. All use TLS, and each member its own encryption key. */
+/**
+ * A replica of each product differs, is named, and is rebuilt as docs/operations/operations.md says. All use TLS, and
+ * each member its own encryption key.
+ */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class VerifyCommandTest {

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** {@link RaftGroup}s with a {@link RocksStore}, as docs/disk-state.md shows them. Only the limit on the rate of snapshots is lifted. */
+/**
+ * {@link RaftGroup}s with a {@link RocksStore}, as docs/reference/disk-state.md shows them. Only the limit on the rate
+ * of snapshots is lifted.
+ */
 public final class BalsaStores implements StoreGroup {
     private static final long NO_RATE_LIMIT = 1L << 40;
 

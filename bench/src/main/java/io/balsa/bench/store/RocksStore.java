@@ -14,7 +14,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** The store of docs/disk-state.md, which every library replicates. A command is a key of 8 bytes, and then its value. */
+/**
+ * The store of docs/reference/disk-state.md, which every library replicates. A command is a key of 8 bytes, and then
+ * its value.
+ */
 public final class RocksStore implements DiskState {
     private static final byte[] POSITION = {0};
 

@@ -206,7 +206,7 @@ class ReportTest {
         }
         Path readme =
                 Files.writeString(directory.resolve("README.md"), "<!-- neighbors: begin --><!-- neighbors: end -->");
-        Path manual = Files.copy(Path.of("../docs/performance.md"), directory.resolve("performance.md"));
+        Path manual = Files.copy(Path.of("../docs/reference/performance.md"), directory.resolve("performance.md"));
         Path details = Files.writeString(directory.resolve("benchmarks.md"), "# Tables");
         Report neighbors = new Report("neighbors", beside, Map.of());
 
@@ -344,9 +344,9 @@ class ReportTest {
     void theManualAndReadmeTakeTheResults() throws IOException {
         Path readme = Files.copy(Path.of("../README.md"), directory.resolve("README.md"));
         Path manual = Files.copy(
-                Path.of("../docs/performance.md"),
+                Path.of("../docs/reference/performance.md"),
                 Files.createDirectory(directory.resolve("docs")).resolve("performance.md"));
-        Path details = Files.copy(Path.of("../docs/benchmarks.md"), manual.resolveSibling("benchmarks.md"));
+        Path details = Files.copy(Path.of("../docs/reference/benchmarks.md"), manual.resolveSibling("benchmarks.md"));
         Path internals = Files.copy(
                 Path.of("../docs/internals/benchmarking.md"),
                 Files.createDirectory(manual.resolveSibling("internals")).resolve("benchmarking.md"));

@@ -17,7 +17,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /** Values by key in RocksDB. A command is a key of 8 bytes, and then its value. */
-// docs/disk-state.md begins here.
+// docs/reference/disk-state.md begins here.
 final class RocksStore implements DiskState, Verifiable {
     private static final byte[] POSITION = {0}; // no key of the application
 
@@ -100,7 +100,7 @@ final class RocksStore implements DiskState, Verifiable {
         writes.close();
         options.close();
     }
-    // docs/disk-state.md ends here.
+    // docs/reference/disk-state.md ends here.
 
     /** The checksum of all keys and values, in the order of the keys. */
     long checksum() {

@@ -122,7 +122,7 @@ public final class RollingRestart {
         out.println();
         out.println("No call failed while the setting changed and each instance restarted.");
         out.println("A killed instance stays registered until its session expires. Configure retries");
-        out.println("to hide those failures: see docs/spring-cloud.md.");
+        out.println("to hide those failures: see docs/reference/spring-cloud.md.");
     }
 
     private void begin() throws InterruptedException {

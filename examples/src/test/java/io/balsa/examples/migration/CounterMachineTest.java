@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the machine of docs/migrating.md in a group, where each member keeps one store through its restarts. */
+/**
+ * Runs the machine of docs/reference/migrating.md in a group, where each member keeps one store through its restarts.
+ */
 @Tag("slow")
 class CounterMachineTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

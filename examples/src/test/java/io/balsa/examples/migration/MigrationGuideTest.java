@@ -23,7 +23,7 @@ class MigrationGuideTest {
                 }
             }
         }
-        String guide = Files.readString(Path.of("../docs/migrating.md"));
+        String guide = Files.readString(Path.of("../docs/reference/migrating.md"));
         String sections = guide.substring(0, guide.indexOf("## Migrate from Consul"));
 
         assertThat(Stream.of(sections.split("```")).filter(block -> block.startsWith("java")))

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs what docs/migrating.md offers for Curator's {@code takeLeadership} and Redisson's {@code leaseTime}. */
+/**
+ * Runs what docs/reference/migrating.md offers for Curator's {@code takeLeadership} and Redisson's {@code leaseTime}.
+ */
 @Tag("slow")
 class PortedRecipesTest {
     private static CoordinationNode node;

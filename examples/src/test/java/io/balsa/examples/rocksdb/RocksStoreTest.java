@@ -17,9 +17,9 @@ class RocksStoreTest {
     @Test
     void theManualShowsTheStoreOfTheExample() throws IOException {
         String source = Files.readString(Path.of("src/main/java/io/balsa/examples/rocksdb/RocksStore.java"));
-        assertThat(Files.readString(Path.of("../docs/disk-state.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/disk-state.md")))
                 .contains(source.substring(
-                        source.indexOf("final class"), source.indexOf("    // docs/disk-state.md ends")));
+                        source.indexOf("final class"), source.indexOf("    // docs/reference/disk-state.md ends")));
     }
 
     @Test

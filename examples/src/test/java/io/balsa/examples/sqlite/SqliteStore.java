@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
-/** The SQLite recipe of docs/disk-state.md. A command is {@code item=price}. */
+/** The SQLite recipe of docs/reference/disk-state.md. A command is {@code item=price}. */
 class SqliteStore implements DiskState, Verifiable {
     private final Path directory;
     private final Connection db;

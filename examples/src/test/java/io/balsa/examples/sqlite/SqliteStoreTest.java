@@ -37,7 +37,7 @@ class SqliteStoreTest {
     @Test
     void theManualShowsThisStore() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/balsa/examples/sqlite/SqliteStore.java"));
-        assertThat(Files.readString(Path.of("../docs/disk-state.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/disk-state.md")))
                 .contains(source.substring(source.indexOf("class SqliteStore")));
     }
 

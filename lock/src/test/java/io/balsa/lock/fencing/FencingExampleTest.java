@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The examples for fences in {@code docs/locks.md}, with locks of real nodes. A holder is paused until its lock has ended,
- * continues, and writes without knowing of the next holder.
+ * The examples for fences in {@code docs/guide/locks.md}, with locks of real nodes. A holder is paused until its lock
+ * has ended, continues, and writes without knowing of the next holder.
  */
 @Tag("slow")
 class FencingExampleTest {
@@ -189,12 +189,12 @@ class FencingExampleTest {
                 .map(line -> line.isEmpty() ? line : line.substring(indent))
                 .toList();
         assertThat(lines).isNotEmpty();
-        assertThat(Files.readAllLines(Path.of("../docs/locks.md"))).containsSequence(lines);
+        assertThat(Files.readAllLines(Path.of("../docs/guide/locks.md"))).containsSequence(lines);
     }
 
     @Test
     void theTablesOfTheDocumentAreThoseThatAreMade() throws IOException, SQLException {
-        String document = Files.readString(Path.of("../docs/locks.md"));
+        String document = Files.readString(Path.of("../docs/guide/locks.md"));
         String create =
                 "CREATE TABLE balsa_fence (resource_name VARCHAR(512) NOT NULL PRIMARY KEY, newest_token BIGINT NOT NULL)";
         String alter = "ALTER TABLE orders ADD fence_token BIGINT";

@@ -34,7 +34,7 @@ final class HostBounds {
         bound("entry caches", HEAP_BYTES / 16, node -> node.driver.heldBytes(), NodeMachinery::trimCache);
         bound("stored results", HEAP_BYTES / 8, NodeMachinery::resultBytes, NodeMachinery::dropResults);
 
-        // Each bound has a row in docs/limits.md.
+        // Each bound has a row in docs/reference/limits.md.
         bound(
                 "logs",
                 Reclaimer.limitToRestWithin(LogRetention.HOST_BYTES),

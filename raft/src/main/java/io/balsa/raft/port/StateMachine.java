@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Implement this interface if your state is one long-lived object, such as an injected store: a member keeps its
  * machine, and restores each snapshot into it. The state must be empty when the member starts, because the member
- * replays its log. See docs/migrating.md#keep-a-singleton-store for an example whose snapshot is a directory.
+ * replays its log. See docs/reference/migrating.md#keep-a-singleton-store for an example whose snapshot is a directory.
  */
 public interface StateMachine {
     /** The value of {@link #nextDeadlineMillis} when no deadline is pending. */

@@ -20,7 +20,10 @@ final class NodeOptions implements AutoCloseable {
     private static final int HTTP_PORT = 7301;
     private static final int MAX_PORT = 65_535;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Configuration file; see docs/configuration.md.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Configuration file; see docs/reference/configuration.md.")
     private Path file;
 
     @Option(

@@ -83,7 +83,7 @@ public final class UserCommand {
             users.add(name, read, assigned, byCertificate);
             output.print(Map.of("user", name), "added " + name);
             if (wasOpen) {
-                output.note("from now on, each client must log in as a user; docs/security.md says how");
+                output.note("from now on, each client must log in as a user; docs/operations/security.md says how");
             }
             if (!prepared.isEmpty()) {
                 output.note("the prepared users are active now: "

@@ -42,7 +42,7 @@ public final class VerifyCommand extends OperatorCommand {
                     ExitCode.REPLICAS_DIFFER,
                     "replicas differ at index " + result.index() + ": "
                             + result.differing().stream().map(NodeId::toString).collect(Collectors.joining(", "))
-                            + "; see \"Verify the replicas\" in docs/operations.md");
+                            + "; see \"Verify the replicas\" in docs/operations/operations.md");
         } else if (!result.isConsistent()) {
             throw new CommandFailure(
                     ExitCode.VERDICT_UNKNOWN, "no difference was found, but not all members were compared");

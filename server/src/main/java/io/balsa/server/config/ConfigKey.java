@@ -4,7 +4,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The keys of the configuration file. {@code []} stands for the items of a list. {@code docs/configuration.md} says what each of them means.
+ * The keys of the configuration file. {@code []} stands for the items of a list.
+ * {@code docs/reference/configuration.md} says what each of them means.
  */
 enum ConfigKey {
     CLUSTER_ID("cluster.id", ConfigType.NAME),

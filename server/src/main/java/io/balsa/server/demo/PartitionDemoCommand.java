@@ -38,7 +38,7 @@ public final class PartitionDemoCommand implements Callable<Integer> {
         }
         Terminal terminal = Terminal.ofThisProcess();
         return DemoProcesses.run(
-                terminal, "Every check holds. docs/cap.md says which of the two to choose.", processes -> {
+                terminal, "Every check holds. docs/reference/cap.md says which of the two to choose.", processes -> {
                     try (PartitionCluster cluster = new PartitionCluster(processes)) {
                         return new PartitionDemo(cluster, terminal, cutOff).run();
                     }

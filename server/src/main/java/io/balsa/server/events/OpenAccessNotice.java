@@ -22,7 +22,8 @@ public final class OpenAccessNotice {
                     && status.lastApplied() >= status.commitIndex();
             if (isCurrent && !node.hasUsers()) {
                 LOG.info("the cluster has no users, or only prepared ones, so each client that it admits"
-                        + " may do everything. To change this: balsa user add NAME --role admin; see docs/security.md");
+                        + " may do everything. To change this: balsa user add NAME --role admin;"
+                        + " see docs/operations/security.md");
             } else if (!isCurrent && node.nodeState().status().compareTo(NodeState.Status.RUNNING) <= 0) {
                 logWhenKnown(node);
             }

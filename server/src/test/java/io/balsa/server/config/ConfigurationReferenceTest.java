@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationReferenceTest {
     @Test
     void theReferenceMatchesTheKeys() {
-        assertThat(Repository.lines("docs/configuration.md"))
+        assertThat(Repository.lines("docs/reference/configuration.md"))
                 // The rows with four cells: the table about environment variables has two.
                 .filteredOn(line -> line.matches("\\| `([^|]+\\|){4}"))
                 .map(line -> line.replaceFirst("[^|]+\\|$", ""))

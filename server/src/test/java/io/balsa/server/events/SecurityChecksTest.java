@@ -55,7 +55,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** The checks of docs/security.md show each slip of a move to a key, or of a rotation, before it causes an outage. */
+/**
+ * The checks of docs/operations/security.md show each slip of a move to a key, or of a rotation, before it causes an
+ * outage.
+ */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class SecurityChecksTest {

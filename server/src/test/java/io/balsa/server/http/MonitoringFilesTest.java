@@ -157,7 +157,7 @@ class MonitoringFilesTest {
 
     /** The metrics in the table of the manual. */
     private static Set<String> documented() {
-        List<String> rows = Repository.lines("docs/monitoring.md").stream()
+        List<String> rows = Repository.lines("docs/operations/monitoring.md").stream()
                 .filter(line -> line.startsWith("| `balsa_"))
                 .toList();
         Set<String> names = new TreeSet<>();

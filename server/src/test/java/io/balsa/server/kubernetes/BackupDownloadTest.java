@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the download of {@code docs/kubernetes.md} with a {@code kubectl} whose {@code exec} can lose output. */
+/**
+ * Runs the download of {@code docs/operations/kubernetes.md} with a {@code kubectl} whose {@code exec} can lose output.
+ */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the commands need a POSIX shell")
 class BackupDownloadTest {
     private static final String OLD = "the old backup";
@@ -55,7 +57,7 @@ class BackupDownloadTest {
     private String download(int fileBytes, int otherBytes) throws IOException {
         Files.writeString(directory.resolve("latest"), NEW);
         Files.writeString(directory.resolve("saved.backup"), OLD);
-        String page = Files.readString(Repository.file("docs/kubernetes.md"));
+        String page = Files.readString(Repository.file("docs/operations/kubernetes.md"));
         String block = Stream.of(page.split("```"))
                 .filter(text -> text.contains("mv saved.part"))
                 .findFirst()

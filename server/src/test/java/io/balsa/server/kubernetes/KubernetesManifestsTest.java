@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Builds what {@code docs/kubernetes.md} describes, and submits it to a real API server. */
+/** Builds what {@code docs/operations/kubernetes.md} describes, and submits it to a real API server. */
 @Tag("slow")
 @DisabledIfEnvironmentVariable(
         named = "BALSA_TEST_WITHOUT_KUBERNETES",
@@ -125,7 +125,7 @@ class KubernetesManifestsTest {
         if (components.contains("key")) {
             assertThat(path)
                     .isEqualTo(at(named(at(container(pod), "volumeMounts"), "key"), "mountPath") + "/cluster.key");
-            assertThat(Repository.lines("docs/kubernetes.md"))
+            assertThat(Repository.lines("docs/operations/kubernetes.md"))
                     .anyMatch(line -> line.endsWith("kubectl create secret generic "
                             + at(named(at(pod, "volumes"), "key"), "secret", "secretName")
                             + " --from-file=cluster.key"));
@@ -216,7 +216,8 @@ class KubernetesManifestsTest {
     void theSpringClientOfThePageHasTheClusterId() throws IOException {
         String id = ServerConfig.read(configurationOfPod(parse(plainManifest()), directory))
                 .clusterId();
-        assertThat(Repository.lines("docs/kubernetes.md")).anyMatch(line -> line.contains("cluster-id: " + id + " "));
+        assertThat(Repository.lines("docs/operations/kubernetes.md"))
+                .anyMatch(line -> line.contains("cluster-id: " + id + " "));
     }
 
     @Test
@@ -242,7 +243,7 @@ class KubernetesManifestsTest {
 
     /** Builds the kustomization of the page, with only these components. */
     private String build(List<String> components) throws IOException {
-        String page = Files.readString(Repository.file("docs/kubernetes.md"));
+        String page = Files.readString(Repository.file("docs/operations/kubernetes.md"));
         int start = page.indexOf("namespace: default");
         String text = page.substring(start, page.indexOf("```", start)).replace("default", "team");
         assertThat(text).contains("\n" + COMPONENT + "key");

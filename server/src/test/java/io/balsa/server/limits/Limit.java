@@ -9,7 +9,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * A row of {@code docs/limits.md}.
+ * A row of {@code docs/reference/limits.md}.
  *
  * @param name its first cell
  * @param value what the code says for a node with this budget

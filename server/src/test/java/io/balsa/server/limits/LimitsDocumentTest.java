@@ -33,7 +33,7 @@ class LimitsDocumentTest {
 
     private record Row(String name, String value, String withSmallestHeap) {}
 
-    private final List<Row> rows = Repository.lines("docs/limits.md").stream()
+    private final List<Row> rows = Repository.lines("docs/reference/limits.md").stream()
             .takeWhile(line -> !line.equals("## Many groups"))
             .filter(line -> line.startsWith("| ") && !line.startsWith("| **"))
             .skip(1)

@@ -1,2 +1,5 @@
-/** Compares {@code docs/limits.md} with the code, and takes real nodes to each of its limits. Begin with {@code Limits}. */
+/**
+ * Compares {@code docs/reference/limits.md} with the code, and takes real nodes to each of its limits. Begin with
+ * {@code Limits}.
+ */
 package io.balsa.server.limits;

@@ -8,7 +8,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Types the commands of {@code docs/security.md} on one cluster, from the key to the way out for a lost password. */
+/**
+ * Types the commands of {@code docs/operations/security.md} on one cluster, from the key to the way out for a lost
+ * password.
+ */
 @Tag("processes")
 class SecurityIT extends GuidedCluster {
     private static final String PASSWORD_OF_ALICE = "a secret of alice\n";

@@ -88,7 +88,7 @@ class StrangerIT {
 
     @Test
     void theShortestFile() throws IOException {
-        String page = Files.readString(Repository.file("docs/configuration.md"));
+        String page = Files.readString(Repository.file("docs/reference/configuration.md"));
         assertClosed(serve(cut(page, "cluster:\n", "```"), Map.of()), "balsa-1.example.com", "coordination");
     }
 
@@ -119,9 +119,9 @@ class StrangerIT {
             delimiter = '|',
             textBlock =
                     """
-            docs/embedding.md   | CoordinationNode.builder("n1") | .start() | coordination | .clientPort(7201).start();
-            docs/library.md     | RaftGroup.builder(args[0])     | .start() | group        | .start();
-            docs/many-groups.md | RaftGroups.builder("n1")       | .open()  | groups       | .open(); node.create("teas", List.of(id)).join();
+            docs/guide/embedding.md   | CoordinationNode.builder("n1") | .start() | coordination | .clientPort(7201).start();
+            docs/guide/library.md     | RaftGroup.builder(args[0])     | .start() | group        | .start();
+            docs/reference/many-groups.md | RaftGroups.builder("n1")       | .open()  | groups       | .open(); node.create("teas", List.of(id)).join();
             """)
     void aProgram(String page, String from, String to, String kind, String rest) throws IOException {
         String builder = cut(Files.readString(Repository.file(page)), from, to)

@@ -180,7 +180,7 @@ class ReleasedDeploymentIT {
             Path overlay = directory.resolve("my-balsa");
             Files.write(
                     overlay.resolve("kustomization.yaml"),
-                    Repository.lines("docs/kubernetes.md").stream()
+                    Repository.lines("docs/operations/kubernetes.md").stream()
                             .filter(line -> line.startsWith("patches: "))
                             .toList(),
                     StandardOpenOption.APPEND);

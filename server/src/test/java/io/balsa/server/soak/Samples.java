@@ -24,7 +24,7 @@ import org.assertj.core.api.SoftAssertions;
 final class Samples {
     private static final double MIB = 1 << 20;
 
-    /** From docs/operations.md: 9 S + 680 MiB, for a state of at most 16 MiB. */
+    /** From docs/operations/operations.md: 9 S + 680 MiB, for a state of at most 16 MiB. */
     private static final double MAX_DISK_MIB = 9 * 16 + 680;
 
     private enum Resource {

@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The metrics of a node, for a registry of Micrometer. {@code docs/monitoring.md} describes each.
+ * The metrics of a node, for a registry of Micrometer. {@code docs/operations/monitoring.md} describes each.
  *
  * <pre>{@code
  * new NodeMetrics(node).bindTo(registry);

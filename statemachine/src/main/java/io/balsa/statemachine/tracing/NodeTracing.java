@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Adds the work of nodes to the traces of their clients, by OpenTelemetry. {@code docs/monitoring.md} describes the spans.
+ * Adds the work of nodes to the traces of their clients, by OpenTelemetry. {@code docs/operations/monitoring.md}
+ * describes the spans.
  *
  * <pre>{@code
  * CoordinationNode.builder("a").tracing(new NodeTracing(openTelemetry))…

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Rotate the cluster key" in docs/security.md on three nodes, while a client writes. */
+/** Follows "Rotate the cluster key" in docs/operations/security.md on three nodes, while a client writes. */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class KeyRotationTest {

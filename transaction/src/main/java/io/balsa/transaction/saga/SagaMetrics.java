@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * The metrics of the sagas that a process executes, for a registry of Micrometer. {@code docs/transactions.md} describes each.
+ * The metrics of the sagas that a process executes, for a registry of Micrometer.
+ * {@code docs/reference/transactions.md} describes each.
  *
  * <pre>{@code
  * new SagaMetrics(sagas).bindTo(registry);

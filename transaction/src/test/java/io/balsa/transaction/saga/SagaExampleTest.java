@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example of {@code docs/transactions.md}. */
+/** The example of {@code docs/reference/transactions.md}. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class SagaExampleTest {
     private final ConcurrentLinkedQueue<String> calls = new ConcurrentLinkedQueue<>();
@@ -101,7 +101,7 @@ class SagaExampleTest {
         List<String> stripped = source.stream().map(String::strip).toList();
         List<String> example = source.subList(
                 stripped.indexOf("// The example begins here.") + 1, stripped.indexOf("// The example ends here."));
-        assertThat(withoutSpace(Files.readAllLines(Path.of("../docs/transactions.md"))))
+        assertThat(withoutSpace(Files.readAllLines(Path.of("../docs/reference/transactions.md"))))
                 .contains(withoutSpace(example));
     }
 

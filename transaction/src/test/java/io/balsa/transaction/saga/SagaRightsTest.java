@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The rights that {@code docs/transactions.md} names are enough. */
+/** The rights that {@code docs/reference/transactions.md} names are enough. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class SagaRightsTest {

@@ -91,8 +91,8 @@ class ApplicationsIT {
     void groupsOnChronicleQueue() throws Exception {
         Application application = plain().with(Path.of("applications/chronicle/Counter.java"), "shop/Counter.java");
         application.build(
-                "compile", bom(), dependencies(Application.fromDocument("docs/embedding.md", "chronicle-queue")));
-        List<String> flags = Files.readAllLines(Application.ROOT.resolve("docs/embedding.md")).stream()
+                "compile", bom(), dependencies(Application.fromDocument("docs/guide/embedding.md", "chronicle-queue")));
+        List<String> flags = Files.readAllLines(Application.ROOT.resolve("docs/guide/embedding.md")).stream()
                 .filter(line -> line.startsWith("--add-"))
                 .toList();
         List<Path> all = new ArrayList<>(application.libraries());
@@ -183,7 +183,7 @@ class ApplicationsIT {
                 """
                         .formatted(version),
                 "<dependencies>"
-                        + Application.fromDocument("docs/spring-boot.md", "balsa-spring-boot-starter")
+                        + Application.fromDocument("docs/guide/spring-boot.md", "balsa-spring-boot-starter")
                         + dependency("org.springframework.boot", "spring-boot-starter-webflux", "")
                         + "</dependencies>");
         Ended ended = run(
@@ -238,7 +238,7 @@ class ApplicationsIT {
                         "verification/compatibility/src/test/applications/" + name,
                         Map.of("<!-- Balsa -->", Application.fromDocument("README.md", "balsa-lock")))
                 .with(Path.of("applications/frameworks/Nodes.java"), "shop/Nodes.java")
-                .withClassOf("docs/embedding.md", annotation, "Locks", imports);
+                .withClassOf("docs/guide/embedding.md", annotation, "Locks", imports);
     }
 
     private static void expectLocks(Ended ended, String... lines) {
@@ -402,7 +402,7 @@ class ApplicationsIT {
     }
 
     private static String bom() throws IOException {
-        return Application.fromDocument("docs/embedding.md", "balsa-bom");
+        return Application.fromDocument("docs/guide/embedding.md", "balsa-bom");
     }
 
     /** Balsa's own part is that of README.md, with one more artifact, whose jars of Netty are nearer than those of the library. */

@@ -32,14 +32,7 @@ class LibrariesIT {
     private static final String TOLERATED = "netty-all-4.1.34.Final protobuf-java-3.24.0 agrona-0.9.35 slf4j-api-1.7.5";
 
     private static final List<String> MODULES = List.of(
-            "raft",
-            "statemachine",
-            "backends",
-            "lock",
-            "discovery",
-            "cap",
-            "transaction",
-            "verification/testing");
+            "raft", "statemachine", "backends", "lock", "discovery", "cap", "transaction", "verification/testing");
 
     /** What {@code Starts} tries, each with the needs by which the tests name it. */
     private static final Map<String, List<String>> KINDS = Map.ofEntries(
@@ -77,7 +70,7 @@ class LibrariesIT {
 
     @Test
     void theManualStatesTheMinimumsThatAreTested() throws IOException {
-        assertThat(Files.readString(Application.ROOT.resolve("docs/embedding.md")))
+        assertThat(Files.readString(Application.ROOT.resolve("docs/guide/embedding.md")))
                 .contains(
                         "| Netty | 4.1 from 4.1.68, and 4.2.",
                         "| protobuf-java | 3.25, and 4 from 4.27.4 |",

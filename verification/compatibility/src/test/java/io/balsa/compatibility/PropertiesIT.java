@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.json.JsonParserFactory;
 
-/** The tables in {@code docs/spring-reference.md} and {@code docs/spring-cloud.md} have all properties of the starter, and no others. */
+/**
+ * The tables in {@code docs/reference/spring-reference.md} and {@code docs/reference/spring-cloud.md} have all
+ * properties of the starter, and no others.
+ */
 class PropertiesIT {
     private static final String PREFIX = "balsa.";
     private static final Pattern NAME = Pattern.compile("`([a-z.-]+)`");
@@ -25,7 +28,7 @@ class PropertiesIT {
     @Test
     void theTablesHaveAllPropertiesThatIdesComplete() throws IOException {
         Set<String> documented = new TreeSet<>();
-        for (String page : List.of("docs/spring-reference.md", "docs/spring-cloud.md")) {
+        for (String page : List.of("docs/reference/spring-reference.md", "docs/reference/spring-cloud.md")) {
             documented.addAll(namesInTables(Files.readAllLines(Application.ROOT.resolve(page))));
         }
         assertThat(documented).isEqualTo(namesInMetadata());

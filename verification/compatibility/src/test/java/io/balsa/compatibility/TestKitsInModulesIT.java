@@ -41,7 +41,7 @@ class TestKitsInModulesIT {
 
     private void passesTestsIfItRequires(String module) throws Exception {
         Application.installBalsa(repository);
-        String pom = Application.fromDocument("docs/testing.md", "balsa-testing");
+        String pom = Application.fromDocument("docs/reference/testing.md", "balsa-testing");
         Files.writeString(directory.resolve("pom.xml"), pom.strip());
         String kit = pom.replaceAll("(?s).*(<dependency>.*?balsa-testing.*?</dependency>).*", "$1");
         String otherKits =

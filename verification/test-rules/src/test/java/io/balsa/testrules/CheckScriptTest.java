@@ -30,7 +30,7 @@ class CheckScriptTest {
 
     @Test
     void aPageSelectsTheTestsThatReadIt() throws Exception {
-        assertThat(plan(0, "docs/cap.md"))
+        assertThat(plan(0, "docs/reference/cap.md"))
                 .singleElement()
                 .asString()
                 .contains(": mvn test -Pquick -Dtest=")

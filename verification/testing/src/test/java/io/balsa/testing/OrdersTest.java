@@ -7,8 +7,8 @@ import io.balsa.lock.LockLease;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/embedding.md. */
-// docs/embedding.md begins here.
+/** The example of docs/guide/embedding.md. */
+// docs/guide/embedding.md begins here.
 @BalsaCluster(nodes = 3)
 class OrdersTest {
     @Test
@@ -20,4 +20,4 @@ class OrdersTest {
         }
     }
 }
-// docs/embedding.md ends here.
+// docs/guide/embedding.md ends here.

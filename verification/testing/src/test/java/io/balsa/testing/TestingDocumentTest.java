@@ -19,7 +19,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
-/** Does what {@code docs/testing.md} says, with the code that stands there. */
+/** Does what {@code docs/reference/testing.md} says, with the code that stands there. */
 @Tag("slow")
 @Tag("full")
 class TestingDocumentTest {
@@ -30,7 +30,8 @@ class TestingDocumentTest {
 
     /** The examples in Java, in their order. */
     private static List<String> examples() throws IOException {
-        return Stream.of(Files.readString(ROOT.resolve("docs/testing.md")).split("```"))
+        return Stream.of(Files.readString(ROOT.resolve("docs/reference/testing.md"))
+                        .split("```"))
                 .filter(block -> block.startsWith("java\n"))
                 .map(block -> block.substring("java\n".length()))
                 .toList();

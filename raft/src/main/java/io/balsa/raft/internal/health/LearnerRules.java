@@ -64,7 +64,8 @@ public final class LearnerRules {
             return MemberRules.inContact(learner);
         }
         String explanation =
-                ". It does not vote, so the quorum is not affected. Check its log and start it, or remove it: docs/membership.md";
+                ". It does not vote, so the quorum is not affected. Check its log and start it, or remove it:"
+                        + " docs/operations/membership.md";
         return Reading.warning(
                         Part.CONTACT, learner.value(), learner, "node " + learner + " does not answer" + explanation)
                 .loggedAfter(

@@ -20,7 +20,7 @@ public final class LostFiles {
     /** Bounds the cost of a sample on a host with thousands of groups. */
     static final int MAX_REPLICAS_PER_SAMPLE = 100;
 
-    private static final String MANUAL = "docs/troubleshooting.md#deleted-files";
+    private static final String MANUAL = "docs/operations/troubleshooting.md#deleted-files";
 
     private final NodeId host;
     private final NavigableMap<String, WatchedReplica> replicas = new ConcurrentSkipListMap<>();

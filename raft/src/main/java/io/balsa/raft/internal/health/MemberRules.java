@@ -117,7 +117,7 @@ public final class MemberRules {
         int tolerance = HealthVerdict.failureTolerance(members, view.silent);
         String explanation = ". The cluster has a quorum with " + (voters - silentVoters) + " of " + voters
                 + " voters, and loses it if " + (tolerance <= 0 ? "one more fails" : tolerance + 1 + " more fail")
-                + ". Start node " + voter + ", or replace it if its machine is lost: docs/membership.md";
+                + ". Start node " + voter + ", or replace it if its machine is lost: docs/operations/membership.md";
         return Reading.warning(Part.CONTACT, voter.value(), voter, "node " + voter + " does not answer" + explanation)
                 .loggedAfter(
                         USUAL_RESTART, time -> "node " + voter + " has not answered for " + round(time) + explanation);

@@ -80,6 +80,7 @@ public final class DataCommand {
         return List.of(
                 "Start the node with balsa serve. It waits to be let back in. Then, against a running node of the cluster:",
                 "  balsa member restore " + who,
-                "If the cluster has no other voter, restore a backup instead: docs/backup.md#restore-a-backup");
+                "If the cluster has no other voter, restore a backup instead:"
+                        + " docs/operations/backup.md#restore-a-backup");
     }
 }

@@ -114,7 +114,7 @@ final class RestoredNode {
                         + " has the data of an application's group, which would reuse its log indexes and fencing"
                         + " tokens if it were restored this way; nothing was changed. Use 'balsa recover --from "
                         + FileOwners.forShell(copy) + "' on one member, and let the others join:"
-                        + " docs/group-data.md#restore-a-backup");
+                        + " docs/reference/group-data.md#restore-a-backup");
     }
 
     static TemporaryDirectory temporaryBeside(Path target) {

@@ -102,7 +102,7 @@ class HttpApiDocumentTest {
     @Test
     void theProgramOfTheManualWorks() throws IOException {
         Host.requireSuccess("Python is not installed", "python3", "--version");
-        List<String> manual = Repository.lines("docs/http-api.md");
+        List<String> manual = Repository.lines("docs/reference/http-api.md");
         int begin = manual.indexOf("```python") + 1;
         List<String> program = manual.subList(
                 begin, begin + manual.subList(begin, manual.size()).indexOf("```"));
@@ -148,7 +148,7 @@ class HttpApiDocumentTest {
         List<Example> examples = new ArrayList<>();
         boolean isBlock = false;
         boolean isShell = false;
-        for (String line : Repository.lines("docs/http-api.md")) {
+        for (String line : Repository.lines("docs/reference/http-api.md")) {
             if (line.startsWith("```")) {
                 isShell = !isBlock && line.equals("```");
                 isBlock = !isBlock;

@@ -40,7 +40,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Copies also run with reloaded classes: with another clock, other hash codes for enums, and another order of
  * {@code Set.of} and {@code Map.of}. For that, the state needs a constructor without parameters. It can't vary
- * {@code Date}, {@code Calendar}, the locale, the time zone, or what libraries call; see docs/testing.md.
+ * {@code Date}, {@code Calendar}, the locale, the time zone, or what libraries call; see docs/reference/testing.md.
  *
  * <p>Describe it on one thread. {@link #run} uses all processors, and gives each copy to one thread.
  *

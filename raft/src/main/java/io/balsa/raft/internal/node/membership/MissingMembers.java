@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public final class MissingMembers {
     private static final String LIKELY_CAUSE = ". If this lasts longer than an election, the others probably can't"
             + " reach this node: a DNS cache may have its old IP address, or a firewall may block its peer port."
-            + " See docs/networking.md#dns-caching";
+            + " See docs/operations/networking.md#dns-caching";
 
     private final NodeId self;
     private final Transport transport;

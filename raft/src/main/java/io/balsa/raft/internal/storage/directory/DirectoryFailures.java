@@ -145,7 +145,7 @@ final class DirectoryFailures {
                         + " other voter that has the data. It would start empty, and grant old fencing tokens again."
                         + " Mount the volume, or move the directory's content away and restore a backup. To start"
                         + " empty all the same, only move the content away. If the cluster has other voters, let the"
-                        + " node rejoin them: docs/troubleshooting.md#deleted-files");
+                        + " node rejoin them: docs/operations/troubleshooting.md#deleted-files");
     }
 
     static DataDirectoryException discardedBySoleVoter(Path directory, List<Path> discarded) {
@@ -153,7 +153,8 @@ final class DirectoryFailures {
                 Reason.DAMAGED,
                 "the data of " + directory + " was discarded, and the node knows no other voter that has it. It would"
                         + " start empty, and grant old fencing tokens again. Use 'balsa backup restore':"
-                        + " docs/backup.md#restore-a-backup. To reset the cluster and start empty all the same, move "
+                        + " docs/operations/backup.md#restore-a-backup. To reset the cluster and start empty"
+                        + " all the same, move "
                         + discarded.stream().map(Path::toString).collect(Collectors.joining(" and "))
                         + " to another directory. If the cluster has other voters, list them so that it rejoins");
     }

@@ -36,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "Distributed locks, service discovery and a key-value store, replicated by Raft.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = Balsa.Version.class,
-        footer = {"", "Reference: docs/reference/commands.md. Exit codes: docs/operations/troubleshooting.md."})
+        footer = {"", "Reference: docs/reference/commands.md", "Exit codes: docs/operations/troubleshooting.md"})
 public final class Balsa {
     private static final int HELP_WIDTH = 80;
     /**

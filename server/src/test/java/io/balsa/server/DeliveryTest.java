@@ -197,7 +197,7 @@ class DeliveryTest {
     @Test
     void theOperatorsPagesNameCommandsThatExist() {
         List<String> commands = Stream.of("operations", "membership", "kubernetes", "troubleshooting")
-                .flatMap(page -> Repository.lines("docs/" + page + ".md").stream())
+                .flatMap(page -> Repository.lines("docs/operations/" + page + ".md").stream())
                 .map(line -> line.replaceFirst("^ *kubectl exec (?:-i )?\\S+ -- (.*?)(?: && .*)?$", "$1"))
                 .filter(line -> line.startsWith("balsa "))
                 .toList();

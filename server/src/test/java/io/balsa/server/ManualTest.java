@@ -40,26 +40,28 @@ class ManualTest {
     @Test
     void theIndexLinksToEveryPage() throws IOException {
         assertThat(find("]\\(([^)#]+)", page("README.md")))
-                .containsAll(DocumentsTest.documents()
-                        .filter(page -> page.matches("docs/[^/]+") && !page.equals("docs/README.md"))
-                        .map(page -> page.substring("docs/".length()))
-                        .toList());
+                .containsAll(pages().filter(page -> !page.equals("README.md")).toList());
     }
 
     @Test
-    void noGuideNamesARelease() throws IOException {
+    void eachPageIsInTheGuideTheOperationsOrTheReference() throws IOException {
+        assertThat(pages().map(page -> page.split("/")[0]).distinct())
+                .containsExactlyInAnyOrder("README.md", "guide", "operations", "reference");
+    }
+
+    @Test
+    void noPageNamesARelease() throws IOException {
         List<String> releases = find("`([0-9a-f]{7,8})`", page("internals/formats.md"));
         assertThat(releases).isNotEmpty();
         // A measurement names the commit that it ran on, and an upgrade step the release that needs it.
-        assertThat(DocumentsTest.documents()
-                        .filter(page -> page.matches("docs/(?!performance|benchmarks|upgrading)[^/]+")))
+        assertThat(pages().filter(page -> !page.matches(".*/(performance|benchmarks|upgrading)\\.md")))
                 .isNotEmpty()
-                .noneMatch(page -> releases.stream().anyMatch(String.join("\n", Repository.lines(page))::contains));
+                .noneMatch(page -> releases.stream().anyMatch(page(page)::contains));
     }
 
     @Test
     void eachGuaranteeNamesTestsThatExist() {
-        assertThat(find("(?s)\n### (.*?)(?=\n#|$)", page("guarantees.md")))
+        assertThat(find("(?s)\n### (.*?)(?=\n#|$)", page("reference/guarantees.md")))
                 .isNotEmpty()
                 .allSatisfy(guarantee -> assertThat(find("`(\\w+Test#\\w+|[\\w-]+\\.txt)`", guarantee))
                         .isNotEmpty()
@@ -80,9 +82,9 @@ class ManualTest {
 
     @Test
     void theTopicsNameClassesAndKeysThatExist() {
-        String topics = section("concepts.md", "From topic to code");
+        String topics = section("guide/concepts.md", "From topic to code");
         assertClassesExist(topics);
-        String reference = page("configuration.md") + page("cap.md");
+        String reference = page("reference/configuration.md") + page("reference/cap.md");
         assertThat(find("`([a-z][a-z_.\\[\\]]+)`", topics)).isNotEmpty().allMatch(key -> reference.contains("`" + key));
     }
 
@@ -97,6 +99,13 @@ class ManualTest {
 
     private static String section(String page, String heading) {
         return find("(?s)# " + heading + "\n(.*?)\n#", page(page)).get(0);
+    }
+
+    /** The pages for users, by their paths below {@code docs}. */
+    private static Stream<String> pages() throws IOException {
+        return DocumentsTest.documents()
+                .filter(page -> page.startsWith("docs/") && !page.startsWith("docs/internals/"))
+                .map(page -> page.substring("docs/".length()));
     }
 
     private static String page(String name) {

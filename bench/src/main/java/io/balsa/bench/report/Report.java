@@ -146,7 +146,7 @@ public record Report(String section, Figures figures, Map<String, String> facts)
             content = chart(page, name) + Tables.results(figures).markdown(false) + findings;
         }
         replace(page, fill(textOf(page), name, content));
-        Path internals = page.resolveSibling("internals").resolve("benchmarking.md");
+        Path internals = page.resolveSibling(pathToDocs(page) + "internals/benchmarking.md");
         if (name.equals(COMPARISON) && Files.isRegularFile(internals)) {
             Table profile = Tables.processes(
                     figures,
@@ -158,11 +158,16 @@ public record Report(String section, Figures figures, Map<String, String> facts)
 
     /** Writes the chart of a section, and returns the Markdown that shows it. */
     private String chart(Path page, String name) throws IOException {
-        String image = "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
+        String image = pathToDocs(page) + "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
         replace(
-                page.toAbsolutePath().resolveSibling(image),
+                page.toAbsolutePath().resolveSibling(image).normalize(),
                 Chart.draw(figures.rows).source() + "\n");
         return "![The results as bars](" + image + ")\n\n";
+    }
+
+    /** The manual's folders of images and internals lie beside its reference. Another page has them in its folder. */
+    private static String pathToDocs(Path page) {
+        return page.toAbsolutePath().normalize().getParent().endsWith("reference") ? "../" : "";
     }
 
     private static Pattern between(String name) {

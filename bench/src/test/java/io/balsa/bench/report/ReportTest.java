@@ -345,11 +345,11 @@ class ReportTest {
         Path readme = Files.copy(Path.of("../README.md"), directory.resolve("README.md"));
         Path manual = Files.copy(
                 Path.of("../docs/reference/performance.md"),
-                Files.createDirectory(directory.resolve("docs")).resolve("performance.md"));
+                Files.createDirectories(directory.resolve("docs/reference")).resolve("performance.md"));
         Path details = Files.copy(Path.of("../docs/reference/benchmarks.md"), manual.resolveSibling("benchmarks.md"));
         Path internals = Files.copy(
                 Path.of("../docs/internals/benchmarking.md"),
-                Files.createDirectory(manual.resolveSibling("internals")).resolve("benchmarking.md"));
+                Files.createDirectory(directory.resolve("docs/internals")).resolve("benchmarking.md"));
         new Report("latency", figures, Map.of()).check(manual);
         for (Path page : List.of(readme, manual, readme, manual)) {
             report.publish(page);
@@ -361,7 +361,7 @@ class ReportTest {
                 .doesNotContain("Rounds: 9.", "±", "†", "‡");
         assertThat(Files.readString(manual))
                 .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
-                .contains(Tables.MARKS, "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
+                .contains(Tables.MARKS, "(../images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
         assertThat(Files.readString(internals))
                 .containsOnlyOnce("Version <7>")
                 .containsOnlyOnce("| server 1 | GC 3 | 12 |");

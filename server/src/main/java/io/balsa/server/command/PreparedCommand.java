@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "List and resolve in-doubt two-phase commit transactions.",
             "Clients and servers normally resolve transactions across clusters automatically. Use these "
-                    + "commands only if a participating cluster is permanently lost or was restored from a backup; "
-                    + "see docs/reference/transactions.md."
+                    + "commands only if a participating cluster is permanently lost or was restored from a backup.",
+            "See docs/reference/transactions.md."
         },
         synopsisSubcommandLabel = "COMMAND")
 @Subcommands({"list", "commit", "undo", "forget"})

@@ -27,12 +27,12 @@ final class Guide {
         }
     }
 
-    /** Reads a file of the directory {@code docs}. */
+    /** Reads a file of the directory {@code docs/operations}. */
     Guide(String name) {
         List<Block> section = new ArrayList<>();
         List<String> block = null;
         String language = "";
-        List<String> lines = Repository.lines("docs/" + name);
+        List<String> lines = Repository.lines("docs/operations/" + name);
         String user = userIn(lines);
         for (String line : lines) {
             if (block != null && line.strip().equals(FENCE)) {

@@ -34,7 +34,7 @@ class CheckScriptTest {
                 .singleElement()
                 .asString()
                 .contains(": mvn test -Pquick -Dtest=")
-                .contains("CapDocumentTest", "DocumentsTest", "PlainWordsTest")
+                .contains("CapDocumentTest", "DocumentsTest", "ManualTest", "PlainWordsTest")
                 .doesNotContain("SagaExampleTest");
     }
 

@@ -40,14 +40,17 @@ class DiscoveryArchitectureTest {
             onlyKnow("io.balsa.discovery.backend..", "com.fasterxml.jackson.core..");
 
     @ArchTest
-    static final ArchRule REDIS_KNOWS_ITS_CLIENT =
-            onlyKnow("io.balsa.discovery.redis..", "io.balsa.backends", "io.balsa.backends..redis", "io.lettuce..");
+    static final ArchRule REDIS_KNOWS_ITS_CLIENT = onlyKnow(
+            "io.balsa.discovery.redis..",
+            "io.balsa.backends.internal.base",
+            "io.balsa.backends.internal.redis",
+            "io.lettuce..");
 
     @ArchTest
     static final ArchRule CONSUL_KNOWS_ITS_CLIENT = onlyKnow(
             "io.balsa.discovery.consul..",
-            "io.balsa.backends",
-            "io.balsa.backends.consul..",
+            "io.balsa.backends.internal.base",
+            "io.balsa.backends.internal.consul",
             "org.kiwiproject.consul..",
             "okhttp3..",
             "com.fasterxml.jackson.core..");
@@ -55,8 +58,8 @@ class DiscoveryArchitectureTest {
     @ArchTest
     static final ArchRule ZOOKEEPER_KNOWS_ITS_CLIENT = onlyKnow(
             "io.balsa.discovery.zookeeper..",
-            "io.balsa.backends",
-            "io.balsa.backends.zookeeper..",
+            "io.balsa.backends.internal.base",
+            "io.balsa.backends.internal.zookeeper",
             "org.apache.curator..",
             "org.apache.zookeeper..",
             "com.fasterxml.jackson..");

@@ -52,22 +52,25 @@ class LockArchitectureTest {
      * An application with Balsa's own locks needs no client of another service, because only the package of that service uses it.
      */
     @ArchTest
-    static final ArchRule LOCKS_OF_REDIS_KNOW_ITS_CLIENT =
-            onlyKnow("io.balsa.lock.redis..", "io.balsa.backends", "io.balsa.backends..redis", "io.lettuce..");
+    static final ArchRule LOCKS_OF_REDIS_KNOW_ITS_CLIENT = onlyKnow(
+            "io.balsa.lock.redis..",
+            "io.balsa.backends.internal.base",
+            "io.balsa.backends.internal.redis",
+            "io.lettuce..");
 
     @ArchTest
     static final ArchRule LOCKS_OF_ZOOKEEPER_KNOW_ITS_CLIENT = onlyKnow(
             "io.balsa.lock.zookeeper..",
-            "io.balsa.backends",
-            "io.balsa.backends.zookeeper..",
+            "io.balsa.backends.internal.base",
+            "io.balsa.backends.internal.zookeeper",
             "org.apache.curator..",
             "org.apache.zookeeper..");
 
     @ArchTest
     static final ArchRule LOCKS_OF_CONSUL_KNOW_ITS_CLIENT = onlyKnow(
             "io.balsa.lock.consul..",
-            "io.balsa.backends",
-            "io.balsa.backends.consul..",
+            "io.balsa.backends.internal.base",
+            "io.balsa.backends.internal.consul",
             "org.kiwiproject.consul..",
             "okhttp3..");
 

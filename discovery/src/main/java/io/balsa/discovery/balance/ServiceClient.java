@@ -1,6 +1,6 @@
 package io.balsa.discovery.balance;
 
-import io.balsa.backends.OptionalLibrary;
+import io.balsa.backends.internal.base.OptionalLibrary;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ThreadTimer;

@@ -1,7 +1,7 @@
 package io.balsa.discovery.consul;
 
-import io.balsa.backends.OptionalLibrary;
-import io.balsa.backends.consul.ConsulClients;
+import io.balsa.backends.internal.base.OptionalLibrary;
+import io.balsa.backends.internal.consul.ConsulClients;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;

@@ -1,8 +1,8 @@
 package io.balsa.discovery.consul;
 
-import io.balsa.backends.Repeated;
-import io.balsa.backends.consul.ConsulFailures;
-import io.balsa.backends.consul.MissingPermissionException;
+import io.balsa.backends.internal.base.Repeated;
+import io.balsa.backends.internal.consul.ConsulFailures;
+import io.balsa.backends.internal.consul.MissingPermissionException;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceSelection;

@@ -1,9 +1,9 @@
 package io.balsa.discovery.consul;
 
-import io.balsa.backends.SharedReads;
-import io.balsa.backends.consul.ConsulAnswer;
-import io.balsa.backends.consul.ConsulFailures;
-import io.balsa.backends.consul.ConsulThreads;
+import io.balsa.backends.internal.base.SharedReads;
+import io.balsa.backends.internal.consul.ConsulAnswer;
+import io.balsa.backends.internal.consul.ConsulFailures;
+import io.balsa.backends.internal.consul.ConsulThreads;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;

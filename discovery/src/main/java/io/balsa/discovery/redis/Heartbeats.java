@@ -1,6 +1,6 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.Loop;
+import io.balsa.backends.internal.base.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.OptionalLibrary;
+import io.balsa.backends.internal.base.OptionalLibrary;
+import io.balsa.backends.internal.redis.ClusterServers;
+import io.balsa.backends.internal.redis.LettuceNetty;
+import io.balsa.backends.internal.redis.OwnClient;
 import io.balsa.backends.internal.redis.RedisAddresses;
-import io.balsa.backends.redis.ClusterServers;
-import io.balsa.backends.redis.LettuceNetty;
-import io.balsa.backends.redis.OwnClient;
-import io.balsa.backends.redis.RedisServers;
+import io.balsa.backends.internal.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;

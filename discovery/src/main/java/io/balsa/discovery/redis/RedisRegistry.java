@@ -1,11 +1,11 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.LoopThread;
-import io.balsa.backends.redis.RedisRequests;
-import io.balsa.backends.redis.RedisScript;
-import io.balsa.backends.redis.RedisServers;
-import io.balsa.backends.redis.RedisSettings;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.base.LoopThread;
+import io.balsa.backends.internal.redis.RedisRequests;
+import io.balsa.backends.internal.redis.RedisScript;
+import io.balsa.backends.internal.redis.RedisServers;
+import io.balsa.backends.internal.redis.RedisSettings;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceSelection;

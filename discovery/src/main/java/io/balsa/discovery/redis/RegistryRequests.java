@@ -1,9 +1,9 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.redis.RedisFailure;
-import io.balsa.backends.redis.RedisRequests;
-import io.balsa.backends.redis.RedisRequests.Sender;
-import io.balsa.backends.redis.RedisScript;
+import io.balsa.backends.internal.redis.RedisFailure;
+import io.balsa.backends.internal.redis.RedisRequests;
+import io.balsa.backends.internal.redis.RedisRequests.Sender;
+import io.balsa.backends.internal.redis.RedisScript;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.client.RequestException;
 import io.lettuce.core.Limit;

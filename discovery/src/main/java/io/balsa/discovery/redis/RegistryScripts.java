@@ -1,6 +1,6 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.redis.RedisScript;
+import io.balsa.backends.internal.redis.RedisScript;
 import io.lettuce.core.ScriptOutputType;
 
 /**

@@ -1,9 +1,9 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.redis.RedisChannels;
-import io.balsa.backends.redis.RedisChannels.Subscription;
-import io.balsa.backends.redis.RedisServers;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.redis.RedisChannels;
+import io.balsa.backends.internal.redis.RedisChannels.Subscription;
+import io.balsa.backends.internal.redis.RedisServers;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.NotAppliedException;

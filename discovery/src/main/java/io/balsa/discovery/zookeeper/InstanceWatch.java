@@ -1,8 +1,8 @@
 package io.balsa.discovery.zookeeper;
 
-import io.balsa.backends.zookeeper.Ensemble;
-import io.balsa.backends.zookeeper.Failures;
-import io.balsa.backends.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Ensemble;
+import io.balsa.backends.internal.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Requests;
 import io.balsa.discovery.ServiceUpdate.Changed;
 import io.balsa.discovery.ServiceUpdate.Kind;
 import io.balsa.discovery.backend.RegistryListener;

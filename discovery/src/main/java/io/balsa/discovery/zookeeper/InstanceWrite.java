@@ -1,7 +1,7 @@
 package io.balsa.discovery.zookeeper;
 
-import io.balsa.backends.zookeeper.Failures;
-import io.balsa.backends.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Requests;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.balsa.discovery.zookeeper;
 
-import io.balsa.backends.Repeated;
-import io.balsa.backends.zookeeper.Ensemble;
-import io.balsa.backends.zookeeper.Failures;
-import io.balsa.backends.zookeeper.Requests;
+import io.balsa.backends.internal.base.Repeated;
+import io.balsa.backends.internal.zookeeper.Ensemble;
+import io.balsa.backends.internal.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Requests;
 import io.balsa.raft.internal.client.Timer;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.balsa.discovery.zookeeper;
 
-import io.balsa.backends.zookeeper.Failures;
-import io.balsa.backends.zookeeper.LongAnswerException;
-import io.balsa.backends.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.LongAnswerException;
+import io.balsa.backends.internal.zookeeper.Requests;
 import io.balsa.discovery.InstanceList;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.balsa.discovery.zookeeper;
 
-import io.balsa.backends.OptionalLibrary;
-import io.balsa.backends.zookeeper.ZooKeeperClients;
+import io.balsa.backends.internal.base.OptionalLibrary;
+import io.balsa.backends.internal.zookeeper.ZooKeeperClients;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;

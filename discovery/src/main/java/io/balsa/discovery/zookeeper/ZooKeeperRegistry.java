@@ -1,9 +1,9 @@
 package io.balsa.discovery.zookeeper;
 
-import io.balsa.backends.SharedReads;
-import io.balsa.backends.zookeeper.Ensemble;
-import io.balsa.backends.zookeeper.Failures;
-import io.balsa.backends.zookeeper.Requests;
+import io.balsa.backends.internal.base.SharedReads;
+import io.balsa.backends.internal.zookeeper.Ensemble;
+import io.balsa.backends.internal.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Requests;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceSelection;

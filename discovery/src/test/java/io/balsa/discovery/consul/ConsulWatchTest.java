@@ -2,7 +2,7 @@ package io.balsa.discovery.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.backends.consul.ConsulStub;
+import io.balsa.backends.internal.consul.ConsulStub;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.internal.client.ThreadTimer;

@@ -3,7 +3,7 @@ package io.balsa.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.consul.ConsulServer;
+import io.balsa.backends.internal.consul.ConsulServer;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.ManualLoop;
-import io.balsa.backends.redis.MasterServer;
-import io.balsa.backends.redis.RedisProcess;
-import io.balsa.backends.redis.RedisRequests;
+import io.balsa.backends.internal.base.ManualLoop;
+import io.balsa.backends.internal.redis.MasterServer;
+import io.balsa.backends.internal.redis.RedisProcess;
+import io.balsa.backends.internal.redis.RedisRequests;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceSelection;

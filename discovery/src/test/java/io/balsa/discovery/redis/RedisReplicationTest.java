@@ -3,7 +3,7 @@ package io.balsa.discovery.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.redis.RedisProcess;
+import io.balsa.backends.internal.redis.RedisProcess;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceSelection;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.zookeeper.Requests;
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.RegistryDiscovery;

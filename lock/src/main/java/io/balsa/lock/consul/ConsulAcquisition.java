@@ -1,6 +1,6 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulFailures;
+import io.balsa.backends.internal.consul.ConsulFailures;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;

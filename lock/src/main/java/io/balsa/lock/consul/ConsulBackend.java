@@ -1,7 +1,7 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulFailures;
-import io.balsa.backends.consul.ConsulThreads;
+import io.balsa.backends.internal.consul.ConsulFailures;
+import io.balsa.backends.internal.consul.ConsulThreads;
 import io.balsa.lock.Capability;
 import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;

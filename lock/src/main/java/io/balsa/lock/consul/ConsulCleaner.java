@@ -1,9 +1,9 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.Repeated;
-import io.balsa.backends.consul.ConsulFailures;
-import io.balsa.backends.consul.ConsulThreads;
-import io.balsa.backends.consul.MissingPermissionException;
+import io.balsa.backends.internal.base.Repeated;
+import io.balsa.backends.internal.consul.ConsulFailures;
+import io.balsa.backends.internal.consul.ConsulThreads;
+import io.balsa.backends.internal.consul.MissingPermissionException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Timer;
 import java.time.Duration;

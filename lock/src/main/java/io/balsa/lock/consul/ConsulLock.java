@@ -1,7 +1,7 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.OptionalLibrary;
-import io.balsa.backends.consul.ConsulClients;
+import io.balsa.backends.internal.base.OptionalLibrary;
+import io.balsa.backends.internal.consul.ConsulClients;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LeasingLock;
 import io.balsa.lock.LockOptions;

@@ -1,6 +1,6 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulClients;
+import io.balsa.backends.internal.consul.ConsulClients;
 import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;

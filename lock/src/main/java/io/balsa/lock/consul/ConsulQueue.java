@@ -1,6 +1,6 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulThreads;
+import io.balsa.backends.internal.consul.ConsulThreads;
 import io.balsa.lock.consul.ConsulAcquisition.Outcome;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.client.Timer;

@@ -1,8 +1,8 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulAnswer;
-import io.balsa.backends.consul.ConsulFailures;
-import io.balsa.backends.consul.MissingPermissionException;
+import io.balsa.backends.internal.consul.ConsulAnswer;
+import io.balsa.backends.internal.consul.ConsulFailures;
+import io.balsa.backends.internal.consul.MissingPermissionException;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulThreads;
+import io.balsa.backends.internal.consul.ConsulThreads;
 import io.balsa.raft.internal.client.Timer;
 import java.math.BigInteger;
 import java.time.Duration;

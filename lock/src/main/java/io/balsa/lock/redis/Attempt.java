@@ -1,6 +1,6 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.redis.RedisFailure;
+import io.balsa.backends.internal.redis.RedisFailure;
 import io.balsa.lock.backend.Holding;
 
 /** The result of one attempt to acquire a lock. */

@@ -1,11 +1,11 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.Repeated;
-import io.balsa.backends.redis.RedisFailure;
-import io.balsa.backends.redis.RedisRequests;
-import io.balsa.backends.redis.RedisServers;
-import io.balsa.backends.redis.RedisSettings;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.base.Repeated;
+import io.balsa.backends.internal.redis.RedisFailure;
+import io.balsa.backends.internal.redis.RedisRequests;
+import io.balsa.backends.internal.redis.RedisServers;
+import io.balsa.backends.internal.redis.RedisSettings;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.internal.base.logging.Log;
 import java.time.Duration;

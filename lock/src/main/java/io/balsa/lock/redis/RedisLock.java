@@ -1,12 +1,12 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.LoopThread;
-import io.balsa.backends.OptionalLibrary;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.base.LoopThread;
+import io.balsa.backends.internal.base.OptionalLibrary;
+import io.balsa.backends.internal.redis.LettuceNetty;
+import io.balsa.backends.internal.redis.MasterServer;
+import io.balsa.backends.internal.redis.OwnClient;
 import io.balsa.backends.internal.redis.RedisAddresses;
-import io.balsa.backends.redis.LettuceNetty;
-import io.balsa.backends.redis.MasterServer;
-import io.balsa.backends.redis.OwnClient;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LeasingLock;
 import io.balsa.lock.LockOptions;

@@ -1,6 +1,6 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.redis.RedisScript;
+import io.balsa.backends.internal.redis.RedisScript;
 import io.lettuce.core.ScriptOutputType;
 
 /**

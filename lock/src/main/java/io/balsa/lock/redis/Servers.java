@@ -1,7 +1,7 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.redis.RedisFailure;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.redis.RedisFailure;
 import io.balsa.lock.Capability;
 import io.balsa.lock.backend.Holding;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.redis.RedisChannels;
-import io.balsa.backends.redis.RedisChannels.Subscription;
-import io.balsa.backends.redis.RedisFailure;
-import io.balsa.backends.redis.RedisServers;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.redis.RedisChannels;
+import io.balsa.backends.internal.redis.RedisChannels.Subscription;
+import io.balsa.backends.internal.redis.RedisFailure;
+import io.balsa.backends.internal.redis.RedisServers;
 import io.balsa.lock.Capability;
 import io.balsa.lock.backend.Holding;
 import io.lettuce.core.RedisClient;

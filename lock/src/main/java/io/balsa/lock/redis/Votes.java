@@ -1,6 +1,6 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.redis.RedisFailure;
+import io.balsa.backends.internal.redis.RedisFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

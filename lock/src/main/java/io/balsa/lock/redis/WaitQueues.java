@@ -1,6 +1,6 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.Loop;
+import io.balsa.backends.internal.base.Loop;
 import io.balsa.raft.internal.port.Backoff;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

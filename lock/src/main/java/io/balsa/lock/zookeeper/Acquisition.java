@@ -1,6 +1,6 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Failures;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;

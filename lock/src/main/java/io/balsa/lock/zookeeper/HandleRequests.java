@@ -1,7 +1,7 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.zookeeper.Requests;
-import io.balsa.backends.zookeeper.Requests.Node;
+import io.balsa.backends.internal.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Requests.Node;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

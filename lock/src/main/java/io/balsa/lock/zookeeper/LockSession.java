@@ -1,6 +1,6 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Failures;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.port.Clock;

@@ -1,9 +1,9 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.Repeated;
-import io.balsa.backends.zookeeper.Failures;
-import io.balsa.backends.zookeeper.Requests;
-import io.balsa.backends.zookeeper.Requests.Node;
+import io.balsa.backends.internal.base.Repeated;
+import io.balsa.backends.internal.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Requests.Node;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Timer;
 import java.time.Duration;

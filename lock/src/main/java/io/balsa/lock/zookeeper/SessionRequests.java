@@ -1,7 +1,7 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.zookeeper.Requests;
-import io.balsa.backends.zookeeper.Requests.Node;
+import io.balsa.backends.internal.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Requests.Node;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

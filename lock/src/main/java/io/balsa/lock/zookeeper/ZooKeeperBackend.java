@@ -1,8 +1,8 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.zookeeper.Ensemble;
-import io.balsa.backends.zookeeper.Requests;
-import io.balsa.backends.zookeeper.Requests.Node;
+import io.balsa.backends.internal.zookeeper.Ensemble;
+import io.balsa.backends.internal.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.Requests.Node;
 import io.balsa.lock.Capability;
 import io.balsa.lock.LockDescription;
 import io.balsa.lock.LockDescription.Holder;

@@ -1,7 +1,7 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.OptionalLibrary;
-import io.balsa.backends.zookeeper.ZooKeeperClients;
+import io.balsa.backends.internal.base.OptionalLibrary;
+import io.balsa.backends.internal.zookeeper.ZooKeeperClients;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;

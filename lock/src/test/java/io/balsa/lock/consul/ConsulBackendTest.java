@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.consul.ConsulClients;
-import io.balsa.backends.consul.ConsulStub;
+import io.balsa.backends.internal.consul.ConsulClients;
+import io.balsa.backends.internal.consul.ConsulStub;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;

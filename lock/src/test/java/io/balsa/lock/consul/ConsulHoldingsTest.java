@@ -2,7 +2,7 @@ package io.balsa.lock.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.backends.consul.MissingPermissionException;
+import io.balsa.backends.internal.consul.MissingPermissionException;
 import io.balsa.lock.backend.Holding;
 import io.balsa.statemachine.ManualTime;
 import java.time.Duration;

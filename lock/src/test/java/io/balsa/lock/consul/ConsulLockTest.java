@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.consul.BreakingProxy;
-import io.balsa.backends.consul.BreakingProxy.Then;
-import io.balsa.backends.consul.ConsulServer;
+import io.balsa.backends.internal.consul.BreakingProxy;
+import io.balsa.backends.internal.consul.BreakingProxy.Then;
+import io.balsa.backends.internal.consul.ConsulServer;
 import io.balsa.lock.Capability;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;

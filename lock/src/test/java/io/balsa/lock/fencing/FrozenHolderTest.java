@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.DatabaseServer;
+import io.balsa.backends.internal.base.DatabaseServer;
 import io.balsa.lock.fencing.PostgresHolders.Holder;
 import io.balsa.lock.fencing.PostgresHolders.TableWriter;
 import io.balsa.testrules.TestTimeouts;

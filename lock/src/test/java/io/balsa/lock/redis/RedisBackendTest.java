@@ -3,8 +3,8 @@ package io.balsa.lock.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.backends.ManualLoop;
-import io.balsa.backends.redis.RedisFailure;
+import io.balsa.backends.internal.base.ManualLoop;
+import io.balsa.backends.internal.redis.RedisFailure;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;

@@ -3,7 +3,7 @@ package io.balsa.lock.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.redis.RedisProcess;
+import io.balsa.backends.internal.redis.RedisProcess;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.Loop;
-import io.balsa.backends.LoopThread;
-import io.balsa.backends.redis.MasterServer;
-import io.balsa.backends.redis.RedisProcess;
+import io.balsa.backends.internal.base.Loop;
+import io.balsa.backends.internal.base.LoopThread;
+import io.balsa.backends.internal.redis.MasterServer;
+import io.balsa.backends.internal.redis.RedisProcess;
 import io.balsa.lock.Capability;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;

@@ -2,7 +2,7 @@ package io.balsa.lock.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.backends.redis.RedisFailure;
+import io.balsa.backends.internal.redis.RedisFailure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

@@ -2,8 +2,8 @@ package io.balsa.lock.unloading;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.redis.RedisProcess;
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.redis.RedisProcess;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.testrules.TestTimeouts;
 import java.io.File;

@@ -1,6 +1,6 @@
 package io.balsa.lock.zookeeper;
 
-import io.balsa.backends.zookeeper.Requests.Node;
+import io.balsa.backends.internal.zookeeper.Requests.Node;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

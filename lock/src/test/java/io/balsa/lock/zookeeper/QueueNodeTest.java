@@ -2,7 +2,7 @@ package io.balsa.lock.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.backends.zookeeper.Failures;
+import io.balsa.backends.internal.zookeeper.Failures;
 import io.balsa.lock.zookeeper.FakeRequests.Fate;
 import io.balsa.lock.zookeeper.QueueNode.Created;
 import io.balsa.statemachine.ManualTime;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.TestServers;
-import io.balsa.backends.zookeeper.Requests;
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.base.TestServers;
+import io.balsa.backends.internal.zookeeper.Requests;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.lock.Capability;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockDescription;

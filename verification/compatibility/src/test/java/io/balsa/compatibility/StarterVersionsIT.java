@@ -3,7 +3,7 @@ package io.balsa.compatibility;
 import static io.balsa.compatibility.SpringStack.STARTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.backends.DatabaseServer;
+import io.balsa.backends.internal.base.DatabaseServer;
 import io.balsa.compatibility.Program.Ended;
 import java.io.IOException;
 import java.nio.file.Files;

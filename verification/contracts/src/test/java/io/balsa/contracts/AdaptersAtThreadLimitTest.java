@@ -4,9 +4,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.consul.ConsulServer;
-import io.balsa.backends.redis.RedisProcess;
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.consul.ConsulServer;
+import io.balsa.backends.internal.redis.RedisProcess;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceUpdate;
 import io.balsa.discovery.consul.ConsulDiscovery;

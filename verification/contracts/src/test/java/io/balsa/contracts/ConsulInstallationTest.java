@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.consul.ConsulAgent;
-import io.balsa.backends.consul.ConsulServer;
+import io.balsa.backends.internal.consul.ConsulAgent;
+import io.balsa.backends.internal.consul.ConsulServer;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.consul.ConsulDiscovery;

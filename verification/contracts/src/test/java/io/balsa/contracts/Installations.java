@@ -1,9 +1,9 @@
 package io.balsa.contracts;
 
-import io.balsa.backends.consul.ConsulAgent;
-import io.balsa.backends.consul.ConsulServer;
-import io.balsa.backends.redis.RedisDeployment;
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.consul.ConsulAgent;
+import io.balsa.backends.internal.consul.ConsulServer;
+import io.balsa.backends.internal.redis.RedisDeployment;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.resource.SocketAddressResolver;

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.balsa.backends.redis.RedisDeployment;
-import io.balsa.backends.redis.RedisProcess;
-import io.balsa.backends.redis.RedisServers;
+import io.balsa.backends.internal.redis.RedisDeployment;
+import io.balsa.backends.internal.redis.RedisProcess;
+import io.balsa.backends.internal.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.redis.RedisDiscovery;
@@ -264,7 +264,7 @@ class RedisInstallationTest extends InstallationSuite {
                 }
             }
         };
-        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.backends.redis.RedisSettings");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.backends.internal.redis.RedisSettings");
         appender.start();
         logger.addAppender(appender);
         closing(() -> logger.detachAppender(appender));

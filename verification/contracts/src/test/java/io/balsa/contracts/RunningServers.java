@@ -1,7 +1,7 @@
 package io.balsa.contracts;
 
-import io.balsa.backends.consul.ConsulServer;
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.consul.ConsulServer;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import java.util.List;
 
 /** Servers that other tests use too, as the suites want them. */

@@ -1,6 +1,6 @@
 package io.balsa.contracts;
 
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.zookeeper.ZooKeeperDiscovery;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceSelection;

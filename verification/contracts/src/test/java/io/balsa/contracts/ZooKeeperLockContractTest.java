@@ -1,6 +1,6 @@
 package io.balsa.contracts;
 
-import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.backends.internal.zookeeper.ZooKeeperEnsemble;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;

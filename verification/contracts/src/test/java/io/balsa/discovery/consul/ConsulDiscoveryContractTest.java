@@ -1,6 +1,6 @@
 package io.balsa.discovery.consul;
 
-import io.balsa.backends.consul.ConsulServer;
+import io.balsa.backends.internal.consul.ConsulServer;
 import io.balsa.contracts.RunningServers;
 import io.balsa.contracts.ServiceDiscoveryContract;
 import io.balsa.contracts.TcpService;

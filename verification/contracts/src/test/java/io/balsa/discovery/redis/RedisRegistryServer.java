@@ -1,6 +1,6 @@
 package io.balsa.discovery.redis;
 
-import io.balsa.backends.redis.RedisProcess;
+import io.balsa.backends.internal.redis.RedisProcess;
 import io.balsa.contracts.Servers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;

@@ -1,6 +1,6 @@
 package io.balsa.lock.consul;
 
-import io.balsa.backends.consul.ConsulServer;
+import io.balsa.backends.internal.consul.ConsulServer;
 import io.balsa.contracts.DistributedLockContract;
 import io.balsa.contracts.RunningServers;
 import io.balsa.contracts.TcpService;

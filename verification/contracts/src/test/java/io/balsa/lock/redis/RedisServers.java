@@ -1,6 +1,6 @@
 package io.balsa.lock.redis;
 
-import io.balsa.backends.redis.RedisProcess;
+import io.balsa.backends.internal.redis.RedisProcess;
 import io.balsa.contracts.Servers;
 import io.balsa.contracts.TcpService;
 import io.balsa.contracts.TestedService;

@@ -2,7 +2,7 @@ package io.balsa.spring.internal.advice;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.backends.DatabaseServer;
+import io.balsa.backends.internal.base.DatabaseServer;
 import io.balsa.lock.fencing.JdbcFence;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.spring.BalsaLock;

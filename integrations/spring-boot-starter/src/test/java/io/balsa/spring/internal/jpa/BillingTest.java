@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.jpa;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.balsa.backends.DatabaseServer;
+import io.balsa.backends.internal.base.DatabaseServer;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeaderOnly;

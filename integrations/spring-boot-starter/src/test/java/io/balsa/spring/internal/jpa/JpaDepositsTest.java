@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.backends.DatabaseServer;
+import io.balsa.backends.internal.base.DatabaseServer;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.OneNodeTest;

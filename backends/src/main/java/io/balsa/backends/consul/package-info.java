@@ -1,2 +1,0 @@
-/** How locks and service discovery reach Consul. */
-package io.balsa.backends.consul;

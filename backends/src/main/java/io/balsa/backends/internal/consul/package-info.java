@@ -1,0 +1,2 @@
+/** How locks and service discovery reach Consul. */
+package io.balsa.backends.internal.consul;

@@ -1,2 +1,0 @@
-/** How locks and service discovery reach ZooKeeper. */
-package io.balsa.backends.zookeeper;

@@ -33,16 +33,7 @@ final class CapStateText {
         lines.put("partitioned", state.isPartitioned());
         lines.put("degraded", state.isDegraded());
         lines.put("min_available_nodes", state.minAvailableNodes());
-        // Readers of earlier versions do not know two of the causes.
-        lines.put(
-                "cause",
-                switch (state.cause()) {
-                    case COMMAND -> CapCause.REQUESTS;
-                    case JOINED -> CapCause.HEALED;
-                    default -> state.cause();
-                });
-        lines.put("by_command", state.cause() == CapCause.COMMAND);
-        lines.put("joined", state.cause() == CapCause.JOINED);
+        lines.put("cause", state.cause());
         lines.put("age_millis", nowMillis - state.sinceMillis());
         return lines.entrySet().stream()
                 .map(line -> line.getKey() + "=" + line.getValue())
@@ -81,6 +72,7 @@ final class CapStateText {
         }
     }
 
+    /** Nodes of the last release write two of the causes as lines of their own. */
     private static CapCause cause(Map<String, String> lines) {
         if (Boolean.parseBoolean(lines.get("joined"))) {
             return CapCause.JOINED;

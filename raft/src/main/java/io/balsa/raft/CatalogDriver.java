@@ -266,7 +266,7 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
         return hosts.isEmpty()
                 ? Optional.empty()
                 : Optional.of(hosts.get(ThreadLocalRandom.current().nextInt(hosts.size())))
-                        .map(host -> new LeaderHint(host, transports.clientAddressOf(host)));
+                        .map(host -> new LeaderHint(host, transports.clientAddressOf(host), 0));
     }
 
     @Override

@@ -173,7 +173,6 @@ final class GroupAssembly<M> {
         parts.keep("handover", peers.priorities().add(group, node, options.electionPriority(), heartbeats));
         // The group may have fallen asleep while its members computed their digests.
         heartbeats.ifPresent(sleeper -> verified.onDivergence(sleeper::disturb));
-        peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
         Verifier verifier = parts.keep(
                 "verifier",
                 Verifier.start(node, verified, peers.transports().memberMessages(), group, new GroupMarkers(node)));

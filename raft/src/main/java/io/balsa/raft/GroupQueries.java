@@ -12,11 +12,9 @@ import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.ProgressFuture;
 import io.balsa.raft.internal.port.RaftService;
-import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Responses;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -100,9 +98,6 @@ final class GroupQueries<M> implements RaftService {
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
         if (!(request instanceof ClientRequest.Read read)) {
             return next.submit(request);
-        }
-        if (Arrays.equals(read.query(), SessionCommand.support())) {
-            return CompletableFuture.completedFuture(new ClientResponse.Answer(0, SessionCommand.support()));
         }
         if (read.query().length > maxQueryBytes || (replica.hasOwnQueries() && read.isWatched())) {
             return next.submit(request);

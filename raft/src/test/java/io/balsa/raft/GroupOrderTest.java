@@ -11,7 +11,6 @@ import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.internal.state.sessions.SessionCommand.Outcome;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -147,9 +146,5 @@ class GroupOrderTest extends GroupFixture {
             get(voter.propose(command("tea=3")));
             assertThat(get(client.propose(command("tea=5")))).isEqualTo(command("3"));
         }
-        // The last release's members and clients ask before they open a session.
-        assertThat(get(voter.client().read(ReadConsistency.LINEARIZABLE, 0, SessionCommand.support(), TIMEOUT))
-                        .answer())
-                .isEqualTo(SessionCommand.support());
     }
 }

@@ -21,6 +21,7 @@ import io.balsa.raft.port.NodeStatus;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -63,9 +64,27 @@ class ReportedSuccessTest {
             return CompletableFuture.completedFuture(onChange.get());
         }
         Role role = leader.equals(Optional.of(id)) ? Role.LEADER : Role.FOLLOWER;
-        Optional<LeaderHint> hint = leader.map(known -> new LeaderHint(known, known.value()));
-        return CompletableFuture.completedFuture(new ClientResponse.Status(
-                new NodeStatus("c", id, role, 1, hint, members, 0, 0, 0, 1, 0, List.of(), Optional.empty())));
+        Optional<LeaderHint> hint = leader.map(known -> new LeaderHint(known, known.value(), 0));
+        return CompletableFuture.completedFuture(new ClientResponse.Status(new NodeStatus(
+                "c",
+                id,
+                role,
+                1,
+                hint,
+                members,
+                0,
+                0,
+                0,
+                1,
+                0,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())));
     }
 
     @Test

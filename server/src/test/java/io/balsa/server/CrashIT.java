@@ -141,7 +141,7 @@ class CrashIT {
                         String key = prefix + number++;
                         byte[] value = ("value of " + key).getBytes(StandardCharsets.UTF_8);
                         long revision = session.keyValues().put(key, value);
-                        acknowledged.put(key, new KeyValue(key, value, revision, revision));
+                        acknowledged.put(key, new KeyValue(key, value, revision, revision, 0, 0, Optional.empty()));
                     }
                 } catch (RequestException e) {
                     // The write was not acknowledged, so this key may exist or not.

@@ -141,17 +141,9 @@ class OtherGenerationTest {
     }
 
     @Test
-    void anEventIdIsABareRevisionOnRequest() {
-        try (EventReader events = EventReader.open(http, "/v1/watch/key?name=k&withGeneration=false", "")) {
-            events.next();
-            assertThat(events.lastId()).isEqualTo(current.get("revision"));
-        }
-    }
-
-    @Test
     void aWatchResumesFromABareRevision() {
         http.send("PUT", "/v1/key?name=bare", "{\"value\":\"v\"}");
-        String watch = "/v1/watch/keys?prefix=bare&withGeneration=true&requireLeader=true";
+        String watch = "/v1/watch/keys?prefix=bare&requireLeader=true";
         try (EventReader events = EventReader.open(http, watch, current.get("revision"))) {
             assertThat(events.next()).containsEntry("event", "changes");
             assertThat(events.lastId()).endsWith("." + current.get("generation"));

@@ -362,16 +362,11 @@ final class QueryExecutor {
             List<StoredEvent> events = matching(group, query.getName());
             bytes += sizeOf(events);
             boolean first = found.isEmpty();
-            if (!query.getInChunks() && !events.isEmpty() && index <= history.droppedThrough()) {
-                return Optional.of(ForgottenChanges.compacted(history.droppedThrough() + 1));
-            }
             if (query.getSkipEvents() > 0 && index == query.getAfterIndex() + 1) {
                 return Optional.of(chunk(index, events, query.getSkipEvents()));
             }
             if (first && (bytes > limits.of(StateLimit.ANSWER_BYTES) || events.size() > limits.of(StateLimit.EVENTS))) {
-                // An older client must read the list instead.
-                return Optional.of(
-                        query.getInChunks() ? chunk(index, events, 0) : ForgottenChanges.compacted(index + 1));
+                return Optional.of(chunk(index, events, 0));
             }
             if (!first && (found.size() + events.size() > maxEvents || bytes > limits.of(StateLimit.ANSWER_BYTES))) {
                 answer.setThroughIndex(index - 1);

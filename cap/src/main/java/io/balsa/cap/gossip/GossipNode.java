@@ -418,12 +418,7 @@ public final class GossipNode implements AutoCloseable {
                 Optional<MapMessage> message =
                         map.decode(from, arrived.message().unpack());
                 if (message.orElse(null) instanceof MapMessage.Digest digest) {
-                    // Earlier versions do not say their clock, but the time of their last write.
-                    long now = wallMillis.getAsLong();
-                    long theirs = digest.wallMillis() > 0
-                            ? digest.wallMillis()
-                            : Math.max(now, digest.time().millis());
-                    problems.compareClocks(from, theirs - now);
+                    problems.compareClocks(from, digest.wallMillis() - wallMillis.getAsLong());
                 }
                 message.ifPresent(decoded -> map.receive(from, decoded));
             }

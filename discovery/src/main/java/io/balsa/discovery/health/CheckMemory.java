@@ -68,6 +68,7 @@ final class CheckMemory {
                 new ServiceInstance(all.name(), all.id(), all.address(), all.port(), metadata, "", all.status()),
                 service.session(),
                 service.registrationIndex(),
-                service.isFailingCheck());
+                service.isFailingCheck(),
+                "");
     }
 }

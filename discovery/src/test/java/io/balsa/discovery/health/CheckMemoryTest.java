@@ -16,7 +16,7 @@ class CheckMemoryTest {
 
     private static RegisteredService service(Map<String, String> metadata, boolean isFailing) {
         return new RegisteredService(
-                ServiceInstance.of("s", "1", "10.0.0.1", 80).withMetadata(metadata), 1, 2, isFailing);
+                ServiceInstance.of("s", "1", "10.0.0.1", 80).withMetadata(metadata), 1, 2, isFailing, "");
     }
 
     @Test

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class CheckedInstanceTest {
     private final ServiceInstance instance = ServiceInstance.of("orders", "o1", "10.0.0.1", 80);
-    private final CheckedInstance checked =
-            new CheckedInstance(new RegisteredService(instance, 7, 12), Optional.of(HealthCheckConfig.defaults()));
+    private final CheckedInstance checked = new CheckedInstance(
+            new RegisteredService(instance, 7, 12, false, ""), Optional.of(HealthCheckConfig.defaults()));
 
     @Test
     void reportsOnlyARowOfEqualResults() {
@@ -25,7 +25,7 @@ class CheckedInstanceTest {
         checked.reported();
         assertThat(checked.count(false)).as("the registry did not take it").contains(true);
         checked.reported();
-        checked.update(new RegisteredService(instance, 7, 12, true));
+        checked.update(new RegisteredService(instance, 7, 12, true, ""));
         assertThat(checked.count(false)).as("known by now").isEmpty();
         assertThat(checked.count(true)).isEmpty();
         assertThat(checked.count(true)).isEmpty();
@@ -34,7 +34,7 @@ class CheckedInstanceTest {
 
     @Test
     void reportsAnotherReasonOnlyIfItLasts() {
-        checked.update(new RegisteredService(instance, 7, 12, true));
+        checked.update(new RegisteredService(instance, 7, 12, true, ""));
         checked.registryHas("refused");
         for (int i = 0; i < 10; i++) {
             assertThat(checked.countFailure(i < 5 || i % 2 == 1 ? "refused" : "503"))
@@ -61,7 +61,7 @@ class CheckedInstanceTest {
     @Test
     void anInstanceThatCannotBeCheckedCountsAsFailingNoLonger() {
         assertThat(checked.refuse()).isEmpty();
-        checked.update(new RegisteredService(instance, 7, 12, true));
+        checked.update(new RegisteredService(instance, 7, 12, true, ""));
         assertThat(checked.refuse()).contains(false);
     }
 }

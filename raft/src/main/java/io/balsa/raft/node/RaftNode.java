@@ -467,22 +467,25 @@ public final class RaftNode implements RaftService, AutoCloseable {
         Observed observed = driver.observed();
         boolean stopped = life.hasStopped();
         return new NodeStatus(
-                        description.clusterId,
-                        id,
-                        stopped ? Role.FOLLOWER : observed.role(),
-                        observed.term(),
-                        stopped ? Optional.empty() : machinery.leaderHint(),
-                        observed.configuration(),
-                        observed.commitIndex(),
-                        machinery.applier.lastApplied(),
-                        observed.snapshotIndex(),
-                        observed.firstIndex(),
-                        observed.lastIndex(),
-                        stopped ? List.of() : driver.progress(),
-                        membership.exclusion())
-                .withVersion(BalsaVersion.known())
-                .withClientAddresses(
-                        machinery.clientAddresses(observed.configuration().members()));
+                description.clusterId,
+                id,
+                stopped ? Role.FOLLOWER : observed.role(),
+                observed.term(),
+                stopped ? Optional.empty() : machinery.leaderHint(),
+                observed.configuration(),
+                observed.commitIndex(),
+                machinery.applier.lastApplied(),
+                observed.snapshotIndex(),
+                observed.firstIndex(),
+                observed.lastIndex(),
+                stopped ? List.of() : driver.progress(),
+                membership.exclusion(),
+                Optional.empty(),
+                BalsaVersion.known(),
+                machinery.clientAddresses(observed.configuration().members()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** How well this node keeps up, and what is wrong with it or other members. Does not wait, even while the node hangs. */

@@ -15,12 +15,7 @@ public record LeaderHint(NodeId id, String clientAddress, long bootId) {
         Objects.requireNonNull(clientAddress, "clientAddress");
     }
 
-    /** The hint of a server that does not forward requests. */
-    public LeaderHint(NodeId id, String clientAddress) {
-        this(id, clientAddress, 0);
-    }
-
-    /** Whether the server that gave this hint understands {@code ClientRequest.Forward}. */
+    /** Whether the server that gave this hint can forward requests to the leader. */
     public boolean canForward() {
         return bootId != 0;
     }

@@ -50,7 +50,7 @@ public final class FakeService implements RaftService, AutoCloseable {
     }
 
     public FakeService hintsAt(String address) {
-        return answers(new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("hinted"), address))));
+        return answers(new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("hinted"), address, 0))));
     }
 
     /** Sets the response that all further requests for the next leader get at once. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LeaderNewsTest {
     private static final ClientResponse NO_LEADER = new ClientResponse.NotLeader(Optional.empty());
     private static final ClientResponse B_LEADS =
-            new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("n2"), "b")));
+            new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("n2"), "b", 0)));
 
     private final FakeTimer timer = new FakeTimer();
     private final FakeService a = new FakeService().answers(NO_LEADER);

@@ -61,6 +61,12 @@ class LeaderRouteTest {
                 0,
                 0,
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     }
 
@@ -199,23 +205,9 @@ class LeaderRouteTest {
     }
 
     @Test
-    void theErrorSaysThatAnOlderServerCannotForward() {
-        follows(new LeaderHint(LEADER, "leader:1"), APPLIED);
-        atHint.answers(new ClientResponse.Unavailable("connection refused"));
-        CompletableFuture<?> call = propose(1);
-        timer.advance(5_000);
-        assertThatThrownBy(call::join)
-                .cause()
-                .isInstanceOf(NotAppliedException.class)
-                .hasMessageContaining(
-                        "follower:1 (is not the leader; it names n1, and its version of Balsa can't forward");
-        assertThat(forwarded(follower)).isEmpty();
-    }
-
-    @Test
     void theErrorOfAGroupsClientAdvisesNoUpgrade() {
         Dispatcher.of(client).setOfGroup();
-        follows(new LeaderHint(LEADER, "leader:1"), APPLIED);
+        follows(new LeaderHint(LEADER, "leader:1", 0), APPLIED);
         atHint.answers(new ClientResponse.Unavailable("connection refused"));
         CompletableFuture<?> call = propose(1);
         timer.advance(5_000);

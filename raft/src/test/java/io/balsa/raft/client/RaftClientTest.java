@@ -186,7 +186,7 @@ class RaftClientTest {
                     .answersInTurn(
                             new ClientResponse.NotLeader(Optional.empty()),
                             new ClientResponse.NotLeader(
-                                    Optional.of(new LeaderHint(NodeId.of("a"), "a" + (moves + 1)))));
+                                    Optional.of(new LeaderHint(NodeId.of("a"), "a" + (moves + 1), 0))));
             server("a" + (moves + 1)).leads();
             CompletableFuture<?> call = client.propose(COMMAND, FIVE_SECONDS, true);
             timer.advance(1_000);
@@ -432,7 +432,7 @@ class RaftClientTest {
                 NodeId.of("n"),
                 role,
                 term,
-                Optional.of(new LeaderHint(NodeId.of("l"), leader)),
+                Optional.of(new LeaderHint(NodeId.of("l"), leader, 0)),
                 Configuration.EMPTY,
                 0,
                 0,
@@ -440,6 +440,12 @@ class RaftClientTest {
                 0,
                 0,
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     }
 
@@ -474,7 +480,7 @@ class RaftClientTest {
                 .answersBy(request -> Optional.of(
                         request instanceof ClientRequest.Status
                                 ? status(Role.FOLLOWER, 1, "a")
-                                : new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("l"), "a")))));
+                                : new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("l"), "a", 0)))));
         RaftClient client = client("a", "b");
         assertThat(client.propose(COMMAND, FIVE_SECONDS, true)).isCompleted();
         server("a").answersBy(request -> Optional.empty());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Proposals belong to the entry at their index only if it is of their term. */
 class AppendedProposalsTest {
-    private final LeaderHint leader = new LeaderHint(NodeId.of("n2"), "n2:1");
+    private final LeaderHint leader = new LeaderHint(NodeId.of("n2"), "n2:1", 0);
     private final AppendedProposals pending = new AppendedProposals(() -> Optional.of(leader));
     private final RequestTable table = new RequestTable(new Budget("requests", 10, 1_000));
 

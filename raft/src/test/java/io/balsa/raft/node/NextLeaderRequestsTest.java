@@ -25,7 +25,7 @@ class NextLeaderRequestsTest {
     }
 
     private void learn(NodeId leader) {
-        known = new ClientResponse.NotLeader(Optional.ofNullable(leader).map(id -> new LeaderHint(id, "")));
+        known = new ClientResponse.NotLeader(Optional.ofNullable(leader).map(id -> new LeaderHint(id, "", 0)));
         requests.roleChanged();
     }
 

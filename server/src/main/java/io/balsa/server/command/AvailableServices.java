@@ -96,7 +96,7 @@ final class AvailableServices implements AutoCloseable {
     }
 
     private static RegisteredService registered(ServiceInstance instance) {
-        return new RegisteredService(instance, 0, 0, false);
+        return new RegisteredService(instance, 0, 0, false, "");
     }
 
     /**

@@ -302,7 +302,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     /** Where the members take clients, as far as the nodes that answered know. */
     Map<NodeId, HostAndPort> addresses() {
         Map<NodeId, HostAndPort> addresses = new HashMap<>();
-        // Servers of older versions only say where the leader is.
+        // A node that is behind may know a leader that is not yet among its members.
         leader().filter(leader -> !leader.clientAddress().isEmpty())
                 .ifPresent(leader -> addresses.put(leader.id(), HostAndPort.parse(leader.clientAddress())));
         Stream.concat(best().stream(), statuses().stream()).forEach(status -> status.clientAddresses()
@@ -326,9 +326,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         ClusterHealth health = HealthVerdict.of(statuses(), failures(), findings());
         return HealthVerdict.withWarnings(
                 health,
-                Stream.concat(
-                                report.map(LeaderReport::note).or(this::noteOfOlderNode).stream(),
-                                SecurityReport.mismatches(security()).stream())
+                Stream.concat(report.map(LeaderReport::note).stream(), SecurityReport.mismatches(security()).stream())
                         .toList());
     }
 
@@ -373,17 +371,6 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             }
         }
         return byMember.values().stream().flatMap(List::stream).toList();
-    }
-
-    /** Explains why there is no report, if the only node that answered is too old to forward. */
-    private Optional<String> noteOfOlderNode() {
-        List<NodeStatus> statuses = statuses();
-        return leader().filter(leader -> !leader.canForward()
-                        && statuses.size() == 1
-                        && failures().containsKey(leader.id()))
-                .map(leader ->
-                        "node " + statuses.get(0).id() + " runs a version of Balsa that can't forward requests to the"
-                                + " leader: upgrade it, or ask from where all nodes can be reached");
     }
 
     /** Fails if the cluster has no leader, or less than {@link #health()} must have. */

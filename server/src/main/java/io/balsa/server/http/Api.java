@@ -36,16 +36,12 @@ public record Api(List<Route> routes, Set<String> essential) {
     public record Served(String method, String path, boolean mayWait, Inputs inputs, Resource resource)
             implements Route {}
 
-    /**
-     * Watches. Each also takes the parameters that turn off cursors ({@link GenerationCheck}) and the {@link
-     * LeaderRequirement}.
-     */
+    /** Watches. Each also takes the parameter that turns off the {@link LeaderRequirement}. */
     public record Watched(String path, Inputs inputs, EventSource source) implements Route {
-        static final String WITH_GENERATION = "withGeneration";
         static final String REQUIRE_LEADER = "requireLeader";
 
         public Watched {
-            inputs = inputs.has(WITH_GENERATION) ? inputs : inputs.optional(WITH_GENERATION, REQUIRE_LEADER);
+            inputs = inputs.has(REQUIRE_LEADER) ? inputs : inputs.optional(REQUIRE_LEADER);
         }
 
         @Override

@@ -47,17 +47,14 @@ final class GenerationCheck {
 
     /**
      * The stream that resumes from a {@link Cursor}. One of another generation counts as none, so the watch starts over.
-     *
-     * @param namesGeneration whether the IDs that it sends are cursors too, and not bare revisions
      */
-    static EventStream withCursors(EventStream stream, CoordinationNode node, boolean namesGeneration) {
-        return new WithCursors(stream, node, namesGeneration);
+    static EventStream withCursors(EventStream stream, CoordinationNode node) {
+        return new WithCursors(stream, node);
     }
 
-    private record WithCursors(EventStream stream, CoordinationNode node, boolean namesGeneration)
-            implements EventStream {
+    private record WithCursors(EventStream stream, CoordinationNode node) implements EventStream {
         private String cursorAt(String position) {
-            return namesGeneration ? Cursor.of(position, node.generation()).toString() : position;
+            return Cursor.of(position, node.generation()).toString();
         }
 
         @Override

@@ -208,11 +208,10 @@ public final class Monitoring implements AutoCloseable {
         }
         EventSource source = (client, request, stream) -> {
             GenerationCheck.require(call, node.orElseThrow());
-            boolean namesGeneration = request.flag(Api.Watched.WITH_GENERATION, true);
             if (request.flag(Api.Watched.REQUIRE_LEADER, true)) {
                 LeaderRequirement.enforce(call, node.orElseThrow(), stream);
             }
-            EventStream resumable = GenerationCheck.withCursors(stream, node.orElseThrow(), namesGeneration);
+            EventStream resumable = GenerationCheck.withCursors(stream, node.orElseThrow());
             return route.source().watch(client, request, resumable);
         };
         return gate.watch(call, events, new Api.Watched(route.path(), route.inputs(), source));

@@ -16,6 +16,7 @@ import io.balsa.server.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -95,7 +96,26 @@ class CurrentMembersTest {
     private static NodeStatus status(NodeId id, Role role, boolean knowsLeader, Configuration members) {
         Optional<LeaderHint> leader =
                 knowsLeader ? Optional.of(new LeaderHint(N1, "127.0.0.1:7201", /* bootId= */ 1)) : Optional.empty();
-        return new NodeStatus("main", id, role, 1, leader, members, 1, 1, 0, 1, 1, List.of(), Optional.empty());
+        return new NodeStatus(
+                "main",
+                id,
+                role,
+                1,
+                leader,
+                members,
+                1,
+                1,
+                0,
+                1,
+                1,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static ClusterStatus view(NodeStatus... statuses) {

@@ -33,7 +33,7 @@ class PerfNodesTest {
                 leader,
                 Role.LEADER,
                 1,
-                Optional.of(new LeaderHint(leader, ADDRESS)),
+                Optional.of(new LeaderHint(leader, ADDRESS, 0)),
                 Configuration.of(List.of(N1, N2)),
                 1,
                 1,
@@ -41,6 +41,12 @@ class PerfNodesTest {
                 1,
                 1,
                 List.of(follower),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         HealthReport report = new HealthReport(
                 1,

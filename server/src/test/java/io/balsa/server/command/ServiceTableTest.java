@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Test;
 class ServiceTableTest {
     private static RegisteredService service(String name, String id, String metadata) {
         return new RegisteredService(
-                ServiceInstance.of(name, id, "10.0.0.1", 8080).withMetadata(Map.of("note", metadata)), 7, 12);
+                ServiceInstance.of(name, id, "10.0.0.1", 8080).withMetadata(Map.of("note", metadata)),
+                7,
+                12,
+                false,
+                "");
     }
 
     @Test
@@ -44,7 +48,7 @@ class ServiceTableTest {
     @Test
     void aFailingCheckOverridesTheStatusOfTheInstance() {
         RegisteredService failing =
-                new RegisteredService(ServiceInstance.of("orders", "o1", "10.0.0.1", 80), 7, 12, true);
+                new RegisteredService(ServiceInstance.of("orders", "o1", "10.0.0.1", 80), 7, 12, true, "");
         assertThat(ServiceTable.lines(List.of(failing)).get(1)).contains("unhealthy");
         assertThat(ServiceJson.of(failing)).containsEntry("status", "unhealthy");
     }

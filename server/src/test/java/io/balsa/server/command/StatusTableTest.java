@@ -32,7 +32,7 @@ class StatusTableTest {
                         LEADER,
                         Role.LEADER,
                         1_234,
-                        Optional.of(new LeaderHint(LEADER, address(1))),
+                        Optional.of(new LeaderHint(LEADER, address(1), 0)),
                         Configuration.of(List.of(LEADER, DEAD, UNKNOWN)),
                         INDEX,
                         INDEX,
@@ -43,6 +43,12 @@ class StatusTableTest {
                                 .map(id ->
                                         new MemberProgress(id, true, INDEX, true, "REPLICATE", silentMillis, 1, false))
                                 .toList(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty())
                 .withVersion(Optional.of("0.1.0-SNAPSHOT+2026-12-26.8b0d93f3"))
                 .withClientAddresses(addresses);

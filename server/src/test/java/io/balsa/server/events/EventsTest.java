@@ -130,7 +130,7 @@ class EventsTest {
                         N1,
                         isLeading ? Role.LEADER : Role.FOLLOWER,
                         number("term"),
-                        leader.map(id -> new LeaderHint(id, "host:1")),
+                        leader.map(id -> new LeaderHint(id, "host:1", 0)),
                         new Configuration(
                                 List.copyOf(nodes("members")),
                                 List.copyOf(nodes("outgoing")),
@@ -144,7 +144,12 @@ class EventsTest {
                         1,
                         isLeading ? progress : List.of(),
                         Optional.empty(),
-                        Optional.of(new StateSize(number("stateMegabytes") << 20, 100 << 20)))
+                        Optional.of(new StateSize(number("stateMegabytes") << 20, 100 << 20)),
+                        Optional.empty(),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())
                 .withConnections(new ConnectionCounts((int) number("connections"), 100, number("rejected")))
                 .withMemory(new MemoryUse(
                         GIB,

@@ -36,9 +36,7 @@ public record KeyChanges(Kind kind, List<KeyChange> changes, long revision) {
          */
         HISTORY_TOO_SHORT,
         /** All keys, since the cluster was restored from a backup or set up again. Earlier revisions are no longer valid. */
-        CLUSTER_RESTORED,
-        /** Never reported: every supported server knows the single changes. */
-        SERVER_TOO_OLD
+        CLUSTER_RESTORED
     }
 
     /** Whether these are all keys. Then a key that is not among them has no value. */

@@ -30,11 +30,6 @@ public record KeyValue(
         Objects.requireNonNull(remaining, "remaining");
     }
 
-    /** A value without a version that is not deleted by itself. */
-    public KeyValue(String key, byte[] value, long revision, long createRevision) {
-        this(key, value, revision, createRevision, 0, 0, Optional.empty());
-    }
-
     /** The value as UTF-8 text. */
     public String text() {
         return new String(value, StandardCharsets.UTF_8);

@@ -9,24 +9,13 @@ import java.util.Objects;
  * @param session the session that has registered it. The instance is removed when this session ends
  * @param registrationIndex the log index of the entry that registered or updated it last
  * @param isFailingCheck whether the health check by the cluster fails
- * @param checkReason why that check fails, such as {@code Connection refused}; empty if it does not, or if the cluster has a member of an
- *     older version
+ * @param checkReason why that check fails, such as {@code Connection refused}; empty if it does not
  */
 public record RegisteredService(
         ServiceInstance instance, long session, long registrationIndex, boolean isFailingCheck, String checkReason) {
     public RegisteredService {
         Objects.requireNonNull(instance, "instance");
         Objects.requireNonNull(checkReason, "checkReason");
-    }
-
-    /** An instance without a reason for its health. */
-    public RegisteredService(ServiceInstance instance, long session, long registrationIndex, boolean isFailingCheck) {
-        this(instance, session, registrationIndex, isFailingCheck, "");
-    }
-
-    /** An instance without a failing health check. */
-    public RegisteredService(ServiceInstance instance, long session, long registrationIndex) {
-        this(instance, session, registrationIndex, false);
     }
 
     /** The status of the instance: unhealthy if the health check fails, otherwise the status that the instance gave itself. */

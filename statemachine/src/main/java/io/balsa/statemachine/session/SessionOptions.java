@@ -66,58 +66,6 @@ public record SessionOptions(
         UnicodeText.require("the cluster's id", clusterId);
     }
 
-    /** Options of a session that has no credentials and is not traced. */
-    public SessionOptions(
-            Duration ttl,
-            Duration requestTimeout,
-            String clientName,
-            String clusterId,
-            boolean keepAlive,
-            Optional<Duration> openTimeout,
-            boolean opensInBackground,
-            Optional<TlsOptions> tls) {
-        this(
-                ttl,
-                requestTimeout,
-                clientName,
-                clusterId,
-                keepAlive,
-                openTimeout,
-                opensInBackground,
-                tls,
-                Optional.empty(),
-                CallTracing.NONE);
-    }
-
-    /** Options of a session in plain text. */
-    public SessionOptions(
-            Duration ttl,
-            Duration requestTimeout,
-            String clientName,
-            String clusterId,
-            boolean keepAlive,
-            Optional<Duration> openTimeout,
-            boolean opensInBackground) {
-        this(ttl, requestTimeout, clientName, clusterId, keepAlive, openTimeout, opensInBackground, Optional.empty());
-    }
-
-    /** Options of a session that waits until it is open. */
-    public SessionOptions(
-            Duration ttl,
-            Duration requestTimeout,
-            String clientName,
-            String clusterId,
-            boolean keepAlive,
-            Optional<Duration> openTimeout) {
-        this(ttl, requestTimeout, clientName, clusterId, keepAlive, openTimeout, false);
-    }
-
-    /** Options of a session that waits for the request timeout until it is open. */
-    public SessionOptions(
-            Duration ttl, Duration requestTimeout, String clientName, String clusterId, boolean keepAlive) {
-        this(ttl, requestTimeout, clientName, clusterId, keepAlive, Optional.of(requestTimeout));
-    }
-
     /** The same options with another timeout for opening; see {@link Builder#openTimeout}. */
     public SessionOptions withOpenTimeout(Duration timeout) {
         return new SessionOptions(

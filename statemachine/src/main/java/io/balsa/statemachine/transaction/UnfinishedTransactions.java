@@ -30,10 +30,5 @@ public record UnfinishedTransactions(String group, List<Unfinished> prepared, Li
         public Unfinished {
             participants = List.copyOf(participants);
         }
-
-        /** A transaction of unknown age. */
-        public Unfinished(TransactionId id, long sinceMillis, String user, List<String> participants) {
-            this(id, sinceMillis, user, participants, Optional.empty());
-        }
     }
 }

@@ -82,7 +82,7 @@ class IdleWatchesTest {
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
             messages++;
-            LeaderHint hint = new LeaderHint(NodeId.of("n1"), "leader:1");
+            LeaderHint hint = new LeaderHint(NodeId.of("n1"), "leader:1", 0);
             if (!isReachable) {
                 return CompletableFuture.completedFuture(new ClientResponse.Unavailable("can't connect"));
             } else if (!(request instanceof ClientRequest.Read read)) {
@@ -111,6 +111,12 @@ class IdleWatchesTest {
                     1,
                     applied,
                     List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Map.of(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
 

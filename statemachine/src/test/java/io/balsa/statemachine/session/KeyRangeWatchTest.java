@@ -99,12 +99,13 @@ class KeyRangeWatchTest {
         BlockingQueue<KeyChanges> whole = new LinkedBlockingQueue<>();
         try (KeyWatch keysOnly = observed.watch(KeyRange.of(key).keysOnly(), names::add);
                 KeyWatch plain = values.watch(KeyRange.of(key).withoutValues(), whole::add)) {
-            assertThat(next(names).changes().get(0).value()).contains(new KeyValue(key, new byte[0], created, created));
+            assertThat(next(names).changes().get(0).value())
+                    .contains(new KeyValue(key, new byte[0], created, created, 0, 0, Optional.empty()));
             assertThat(text(next(whole).changes().get(0).value())).isEqualTo(large);
 
             long written = values.put(key, large);
             KeyValue changed = next(names).changes().get(0).value().orElseThrow();
-            assertThat(changed).isEqualTo(new KeyValue(key, new byte[0], written, created));
+            assertThat(changed).isEqualTo(new KeyValue(key, new byte[0], written, created, 0, 0, Optional.empty()));
             assertThat(changed.version()).isEqualTo(2);
             assertThat(text(next(whole).changes().get(0).value())).isEqualTo(large);
 

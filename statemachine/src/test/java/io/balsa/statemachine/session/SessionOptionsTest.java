@@ -29,8 +29,6 @@ class SessionOptionsTest {
     void theRequestTimeoutIsAlsoTheDefaultForOpening() {
         assertThat(SessionOptions.builder().requestTimeout(ONE).build().openTimeout())
                 .contains(ONE);
-        assertThat(new SessionOptions(TWO, ONE, "client", "", true).openTimeout())
-                .contains(ONE);
     }
 
     @Test

@@ -38,6 +38,7 @@ final class VirtualCluster implements RaftService {
     private long lastIndex;
     private long clockMillis = 1_000_000;
     private long clockSetAtMillis;
+    private long appliedAtMillis = clockMillis;
     private boolean isStopped;
     private boolean isCutOff;
     private boolean losesAnswers;
@@ -168,6 +169,7 @@ final class VirtualCluster implements RaftService {
     }
 
     private byte[] apply(EntryType type, byte[] payload) {
+        appliedAtMillis = clock();
         lastIndex++;
         return machine.apply(new LogEntry(lastIndex, 1, type, clock(), payload));
     }
@@ -194,6 +196,7 @@ final class VirtualCluster implements RaftService {
             return after(read.timeoutMillis());
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        machine.measureIdle(() -> Math.max(0, clock() - appliedAtMillis));
         machine.read(read.query(), reply);
         CompletableFuture<ClientResponse> response = after(read.timeoutMillis());
         CompletableFuture<?> unused = reply.thenAccept(answer -> {

@@ -11,7 +11,6 @@ import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
 import io.balsa.statemachine.transaction.UnfinishedTransactions.Unfinished;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +46,7 @@ public final class Finisher implements AutoCloseable {
     // Used by one look at a time.
     private final Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> listsInFlight =
             new LinkedHashMap<>();
-    private final Map<Left, Long> firstSeen = new HashMap<>();
     private volatile boolean isClosed;
-
-    /** Something that a group had at a look. */
-    private record Left(Member member, TransactionId id, boolean isCommitted) {}
 
     Finisher(List<Member> members, Timer timer, BooleanSupplier isWanted) {
         this.members = members;
@@ -147,26 +142,20 @@ public final class Finisher implements AutoCloseable {
 
     /** @param age in nanoseconds; younger transactions are left to their clients */
     private CompletableFuture<Integer> finish(Map<Member, UnfinishedTransactions> lists, long age) {
-        long now = timer.nanoTime();
-        Map<Left, Long> seen = new HashMap<>();
         List<CompletableFuture<Boolean>> finishing = new ArrayList<>();
         lists.forEach((member, list) -> {
             for (Unfinished prepared : list.prepared()) {
-                if (isOverdue(new Left(member, prepared.id(), false), prepared, seen, now, age)) {
+                if (isOverdue(prepared, age)) {
                     finishing.add(finishPart(member, list.group(), prepared.id(), lists));
                 }
             }
             for (Unfinished committed : list.committed()) {
-                if (isOverdue(new Left(member, committed.id(), true), committed, seen, now, age)) {
+                if (isOverdue(committed, age)) {
                     finishing.add(finishAll(member, committed, lists));
                 }
             }
             member.forgetRest();
         });
-        synchronized (this) {
-            firstSeen.keySet().removeIf(left -> lists.containsKey(left.member()));
-            firstSeen.putAll(seen);
-        }
         CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
         for (CompletableFuture<Boolean> each : finishing) {
             count = count.thenCombine(
@@ -175,11 +164,8 @@ public final class Finisher implements AutoCloseable {
         return count;
     }
 
-    /** Older servers do not report the age, so the time since the first look that found it counts too. */
-    private synchronized boolean isOverdue(Left left, Unfinished listed, Map<Left, Long> seen, long now, long age) {
-        long since = firstSeen.getOrDefault(left, now);
-        seen.put(left, since);
-        return Math.max(now - since, listed.age().map(Durations::toNanos).orElse(0L)) >= age;
+    private static boolean isOverdue(Unfinished listed, long age) {
+        return listed.age().map(Durations::toNanos).orElse(0L) >= age;
     }
 
     private static boolean failed(Throwable failure) {

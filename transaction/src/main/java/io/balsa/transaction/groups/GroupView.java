@@ -37,7 +37,9 @@ public final class GroupView {
         if (own == null) {
             return reads.get(name);
         }
-        return own instanceof Action.Put put ? Optional.of(new KeyValue(key, put.value(), 0, 0)) : Optional.empty();
+        return own instanceof Action.Put put
+                ? Optional.of(new KeyValue(key, put.value(), 0, 0, 0, 0, Optional.empty()))
+                : Optional.empty();
     }
 
     /** Writes a key with UTF-8 text, when the function has ended. */

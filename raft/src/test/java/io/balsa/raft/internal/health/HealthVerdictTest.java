@@ -233,7 +233,7 @@ class HealthVerdictTest {
                         id,
                         leads ? Role.LEADER : Role.FOLLOWER,
                         3,
-                        isLed ? Optional.of(new LeaderHint(N1, "host:1")) : Optional.empty(),
+                        isLed ? Optional.of(new LeaderHint(N1, "host:1", 0)) : Optional.empty(),
                         Configuration.of(ALL),
                         COMMITTED,
                         applied.getOrDefault(id, COMMITTED),
@@ -241,6 +241,12 @@ class HealthVerdictTest {
                         1,
                         COMMITTED,
                         leads ? progress() : List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty())
                 .withCertificate(Optional.ofNullable(certificates.get(id)))
                 .withConnections(new ConnectionCounts(connections.getOrDefault(id, 99), 100, 3))

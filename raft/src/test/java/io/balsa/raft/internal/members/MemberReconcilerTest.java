@@ -108,7 +108,7 @@ class MemberReconcilerTest {
                 id('1'),
                 role,
                 1,
-                Optional.of(new LeaderHint(id(role == Role.LEADER ? '1' : '2'), "")),
+                Optional.of(new LeaderHint(id(role == Role.LEADER ? '1' : '2'), "", 0)),
                 group,
                 0,
                 0,
@@ -116,6 +116,12 @@ class MemberReconcilerTest {
                 1,
                 0,
                 progress,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         for (int i = 0; i < ticks; i++) {
             for (String list : lists == null ? new String[0] : lists.split(" ", -1)) {
@@ -151,7 +157,7 @@ class MemberReconcilerTest {
                 id(node),
                 Role.FOLLOWER,
                 0,
-                knowsLeader ? Optional.of(new LeaderHint(id('1'), "")) : Optional.empty(),
+                knowsLeader ? Optional.of(new LeaderHint(id('1'), "", 0)) : Optional.empty(),
                 Configuration.EMPTY,
                 0,
                 0,
@@ -159,7 +165,13 @@ class MemberReconcilerTest {
                 1,
                 0,
                 List.of(),
-                Optional.of(new Exclusion(Exclusion.Reason.WAITING, "the remedy")));
+                Optional.of(new Exclusion(Exclusion.Reason.WAITING, "the remedy")),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         try (CapturedLog log = new CapturedLog(MemberReconciler.class)) {
             nanos = WarningGrace.NANOS - 1;
             reconciler.tick(waiting, bytes -> {});

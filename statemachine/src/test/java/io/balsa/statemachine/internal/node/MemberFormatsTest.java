@@ -49,7 +49,7 @@ class MemberFormatsTest {
     private static final NodeId N1 = NodeId.of("n1");
     private static final NodeId N2 = NodeId.of("n2");
     private static final NodeId N3 = NodeId.of("n3");
-    private static final Optional<LeaderHint> HINT = Optional.of(new LeaderHint(N2, "n2.example:7000"));
+    private static final Optional<LeaderHint> HINT = Optional.of(new LeaderHint(N2, "n2.example:7000", 0));
 
     private final Map<NodeId, Integer> known = new HashMap<>();
     private final MemberFormats formats = new MemberFormats(() -> this.used);
@@ -73,6 +73,12 @@ class MemberFormatsTest {
                 1,
                 lastIndex,
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         formats.join(() -> status, new PeerDirectory() {
             @Override

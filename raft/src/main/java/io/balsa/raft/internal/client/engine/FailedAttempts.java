@@ -27,8 +27,6 @@ final class FailedAttempts {
     private static final int MAX_REMEMBERED = 16;
 
     private static final String NOT_LEADER = "is not the leader";
-    private static final String NO_FORWARDING =
-            ", and its version of Balsa can't forward requests: upgrade it, or make the leader reachable";
     private static final String NO_FORWARDING_IN_GROUP =
             ", and a group's members don't forward requests: make the leader reachable";
 
@@ -58,15 +56,18 @@ final class FailedAttempts {
         return redirectsThisRound++ < MAX_REDIRECTS_AT_ONCE && !hasTriedInThisRound(address);
     }
 
-    /** Counts the hint of a server that can forward, and returns whether the call may follow it at once. Notes if an older server is in the way. */
+    /**
+     * Counts the hint of a server that can forward, and returns whether the call may follow it at once. Notes if a
+     * group's client can't reach the leader.
+     */
     boolean mayForward(String server, LeaderHint hint, boolean isOfGroup) {
         if (hint.canForward()) {
             return redirectsThisRound++ < MAX_REDIRECTS_AT_ONCE;
         }
         String atLeader = reasons.get(hint.clientAddress());
-        if (server.equals(hint.clientAddress()) || (atLeader != null && !atLeader.startsWith(NOT_LEADER))) {
-            String advice = isOfGroup ? NO_FORWARDING_IN_GROUP : NO_FORWARDING;
-            reasons.computeIfPresent(server, (same, reason) -> reason + advice);
+        if (isOfGroup
+                && (server.equals(hint.clientAddress()) || (atLeader != null && !atLeader.startsWith(NOT_LEADER)))) {
+            reasons.computeIfPresent(server, (same, reason) -> reason + NO_FORWARDING_IN_GROUP);
         }
         return false;
     }

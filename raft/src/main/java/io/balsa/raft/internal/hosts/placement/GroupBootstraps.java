@@ -240,13 +240,7 @@ public final class GroupBootstraps implements GroupTransports, MemberMessages.Re
         }
 
         void request(NodeId peer) {
-            if (!needed.contains(peer)) {
-                return;
-            }
-            if (transports.announcedFormatOf(peer).orElse(FORMAT) < FORMAT) {
-                // In a rolling upgrade, the connection is all the consent that an earlier version gives.
-                consented(peer);
-            } else {
+            if (needed.contains(peer)) {
                 tell(peer, Kind.REQUEST, group, listed);
             }
         }

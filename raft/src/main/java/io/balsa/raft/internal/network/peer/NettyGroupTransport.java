@@ -2,7 +2,6 @@ package io.balsa.raft.internal.network.peer;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.core.InvariantViolation;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -16,21 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 /** The transport of one group, which shares the connections of {@link NettyGroupTransports} with other groups. Thread-safe. */
 final class NettyGroupTransport implements Transport, Identification {
-    private static final Log LOG = Log.of(NettyGroupTransport.class);
-
     private final String name;
     private final NettyGroupTransports all;
     private volatile Configuration members = Configuration.EMPTY;
     /** Servers that were removed and had time to learn it. */
     private volatile Set<NodeId> ignored = Set.of();
-
-    private volatile BooleanSupplier excludesEarlierVersions = () -> false;
-    private final Set<NodeId> excluded = ConcurrentHashMap.newKeySet();
 
     private volatile Stage stage = Stage.MEMBER;
     private volatile boolean isAdded;
@@ -68,28 +60,9 @@ final class NettyGroupTransport implements Transport, Identification {
 
     @Override
     public void send(Message message) {
-        if (!closed && !ignored.contains(message.to()) && !isTooOld(message.to())) {
+        if (!closed && !ignored.contains(message.to())) {
             all.send(this, message);
         }
-    }
-
-    void excludeEarlierVersions(BooleanSupplier condition) {
-        excludesEarlierVersions = condition;
-    }
-
-    private boolean isTooOld(NodeId peer) {
-        if (!excludesEarlierVersions.getAsBoolean()
-                || all.commandFormatOf(peer) > 0
-                || all.announcedFormatOf(peer).isEmpty()) {
-            return false;
-        }
-        if (excluded.add(peer)) {
-            LOG.warn(
-                    "node {} runs an earlier version of Balsa, which would misread the log{}; it gets no messages until it is upgraded",
-                    peer,
-                    name.isEmpty() ? "" : " of group '" + name + "'");
-        }
-        return true;
     }
 
     @Override

@@ -269,13 +269,6 @@ public class NettyGroupTransports implements LinkSource, GroupTransports, PeerDi
         scheduleDisconnect();
     }
 
-    /** While the condition holds, sends no message of a started group to a server that announces no command format, and so would misread its log. */
-    public void excludeEarlierVersions(String group, BooleanSupplier condition) {
-        groups.find(group)
-                .or(() -> groups.find(ONLY_GROUP))
-                .ifPresent(found -> found.excludeEarlierVersions(condition));
-    }
-
     void send(NettyGroupTransport group, Message message) {
         NodeId receiver = hostOf(message.to());
         if (!connections.send(receiver, group.name(), message)
@@ -492,11 +485,6 @@ public class NettyGroupTransports implements LinkSource, GroupTransports, PeerDi
     @Override
     public long maxStateBytesOf(NodeId server) {
         return connections.facts().maxStateBytesOf(server);
-    }
-
-    /** Like {@link #commandFormatOf}, but empty until the peer's first keep-alive on its present connection. */
-    public Optional<Integer> announcedFormatOf(NodeId peer) {
-        return connections.facts().announcedFormatOf(hostOf(peer));
     }
 
     @Override

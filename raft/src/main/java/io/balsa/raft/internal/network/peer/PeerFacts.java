@@ -32,9 +32,6 @@ final class PeerFacts implements PeerDirectory {
 
     private final Map<NodeId, Long> bootIds = new ConcurrentHashMap<>();
 
-    /** The command formats that the peers have announced on their present connections. */
-    private final Map<NodeId, Integer> announcedFormats = new ConcurrentHashMap<>();
-
     private volatile int commandFormat;
     private volatile boolean isForwarding;
 
@@ -47,7 +44,6 @@ final class PeerFacts implements PeerDirectory {
 
     /** Notes the process of a server that has connected. */
     void runs(NodeId server, byte[] bootId) {
-        announcedFormats.remove(server);
         // Never 0, which stands for none.
         bootIds.put(server, ByteBuffer.wrap(bootId).getLong() | 1);
     }
@@ -115,12 +111,7 @@ final class PeerFacts implements PeerDirectory {
      */
     boolean hear(NodeId peer, PeerFrame.KeepAlive news) {
         maxStateBytes.put(peer, Math.max(0, news.getMaxStateBytes()));
-        announcedFormats.put(peer, news.getCommandFormat());
         return formats.hear(peer, Math.max(0, news.getCommandFormat()));
-    }
-
-    Optional<Integer> announcedFormatOf(NodeId peer) {
-        return Optional.ofNullable(announcedFormats.get(peer));
     }
 
     @Override

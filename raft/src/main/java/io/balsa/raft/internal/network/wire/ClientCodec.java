@@ -429,7 +429,6 @@ public final class ClientCodec {
                         .setEndsSoon(life.endsSoon())));
         status.memory().ifPresent(use -> builder.setMemory(ResourceCodec.toProto(use)));
         status.connections().ifPresent(counts -> builder.setConnections(ResourceCodec.toProto(counts)));
-        status.voters().forEach(voter -> builder.addVoters(voter.value()));
         for (MemberProgress progress : status.progress()) {
             builder.addProgress(ClientResponseFrame.Progress.newBuilder()
                     .setNodeId(progress.id().value())
@@ -522,14 +521,6 @@ public final class ClientCodec {
     }
 
     private static Configuration configuration(ClientResponseFrame.Status status) throws MalformedFrameException {
-        if (status.getConfiguration().isEmpty()) {
-            // Older servers send only the voters.
-            List<NodeId> voters = new ArrayList<>(status.getVotersCount());
-            for (String voter : status.getVotersList()) {
-                voters.add(nodeId(voter));
-            }
-            return Configuration.of(voters);
-        }
         try {
             return Configuration.decode(status.getConfiguration().toByteArray());
         } catch (IllegalArgumentException malformed) {

@@ -79,7 +79,7 @@ public final class GroupSessions {
         }
     }
 
-    /** Whether the log has had an envelope, which a member of an earlier version would take for a command. May be called from any thread. */
+    /** Whether the log has had an envelope. May be called from any thread. */
     public boolean isUsed() {
         return isUsed;
     }

@@ -26,7 +26,6 @@ public record SessionCommand(boolean isOpen, long session, long sequence, long a
     private static final int HEADER_BYTES = 29;
     private static final byte OPEN = 1;
     private static final byte COMMAND = 2;
-    private static final byte SUPPORT = 3;
 
     /** The first byte of the response to a command. */
     public enum Outcome {
@@ -80,11 +79,6 @@ public record SessionCommand(boolean isOpen, long session, long sequence, long a
                 .putChar((char) (sequence - acknowledged))
                 .put(command)
                 .array();
-    }
-
-    /** The query by which the last release asks whether a group has sessions, and the response that it has. */
-    public static byte[] support() {
-        return header(SUPPORT, 0, 0, 0).array();
     }
 
     private static ByteBuffer header(byte kind, long session, long sequence, int commandBytes) {

@@ -127,6 +127,12 @@ class MemberPollerTest implements MemberPoller.Servers {
                 0,
                 0,
                 List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         return new ClientResponse.Status(
                 status.withClientAddresses(ids.stream().collect(Collectors.toMap(id -> id, NodeId::value))));
@@ -388,7 +394,7 @@ class MemberPollerTest implements MemberPoller.Servers {
     void anIdleClientFollowsAGroupThatHasMoved() {
         redirects = true;
         run("b");
-        calls = address -> new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("b"), "b")));
+        calls = address -> new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("b"), "b", 0)));
         connect("a");
         timer.advance(POLL_MILLIS);
 

@@ -76,7 +76,7 @@ class OwnNodeTest {
                 new ClientResponse.Busy("too many reads"),
                 new ClientResponse.ReadTimedOut(),
                 new ClientResponse.NotLeader(Optional.empty()),
-                new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("n1"), "leader"))));
+                new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("n1"), "leader", 0))));
     }
 
     @ParameterizedTest

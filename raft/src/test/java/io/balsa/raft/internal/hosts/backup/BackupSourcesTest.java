@@ -9,6 +9,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,26 @@ class BackupSourcesTest {
         Role role = name.endsWith("leader") ? Role.LEADER : Role.FOLLOWER;
         Configuration members = Configuration.of(List.of(id));
         return new ClientResponse.Status(
-                new NodeStatus("c", id, role, 1, Optional.empty(), members, 1, 1, 0, 1, 1, List.of(), Optional.empty()),
+                new NodeStatus(
+                        "c",
+                        id,
+                        role,
+                        1,
+                        Optional.empty(),
+                        members,
+                        1,
+                        1,
+                        0,
+                        1,
+                        1,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()),
                 name.startsWith("old") ? Optional.empty() : Optional.of(name.startsWith("encrypted")));
     }
 }

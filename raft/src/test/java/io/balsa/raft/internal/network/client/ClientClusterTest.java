@@ -157,7 +157,7 @@ class ClientClusterTest {
 
     private HostAndPort serveWithLeader(String cluster, String node, long lastIndex, String leader) {
         HostAndPort address = serve(cluster, node, lastIndex);
-        Optional<LeaderHint> hint = Optional.of(new LeaderHint(NodeId.of(leader), ""));
+        Optional<LeaderHint> hint = Optional.of(new LeaderHint(NodeId.of(leader), "", 0));
         ((NettyServiceServer) open.get(open.size() - 1))
                 .forwardAs(new LeaderConnections.Member(() -> hint, null, List::of, "", null));
         return address;

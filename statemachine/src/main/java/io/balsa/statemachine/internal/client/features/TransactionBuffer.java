@@ -160,7 +160,7 @@ final class TransactionBuffer implements TransactionView {
     private static Optional<KeyValue> find(String key, List<KeyValue> sorted) {
         int position = Collections.binarySearch(
                 sorted,
-                new KeyValue(key, new byte[0], 0, 0),
+                new KeyValue(key, new byte[0], 0, 0, 0, 0, Optional.empty()),
                 Comparator.comparing(KeyValue::key, UnicodeText::compare));
         return position < 0 ? Optional.empty() : Optional.of(sorted.get(position));
     }
@@ -245,7 +245,7 @@ final class TransactionBuffer implements TransactionView {
 
     private static Optional<KeyValue> valueOf(Action change) {
         return change instanceof Action.Put put
-                ? Optional.of(new KeyValue(put.key(), put.value(), 0, 0))
+                ? Optional.of(new KeyValue(put.key(), put.value(), 0, 0, 0, 0, Optional.empty()))
                 : Optional.empty();
     }
 

@@ -346,11 +346,7 @@ public final class KeyQueries {
             }
             boolean isTooLarge = bytes > limits.of(StateLimit.ANSWER_BYTES);
             if (eventsBefore == 0 && isTooLarge) {
-                // An older client must read the list instead.
-                return Optional.of(
-                        query.getInChunks()
-                                ? chunk(entryStart, prefix, query, 0)
-                                : ForgottenChanges.compacted(revision + 1));
+                return Optional.of(chunk(entryStart, prefix, query, 0));
             }
             if (eventsBefore > 0 && (isTooLarge || answer.getEventsCount() > maxEvents)) {
                 while (answer.getEventsCount() > eventsBefore) {

@@ -306,7 +306,7 @@ class ServiceRegistryTest {
 
     @Test
     @Tag("case-82")
-    void anEntryWithMoreEventsThanTheHistoryIsReadByAList() {
+    void anEntryWithMoreEventsThanTheHistoryStillReachesItsWatch() {
         TestReplica small = new TestReplica(StateMachineLimits.DEFAULT.with(StateLimit.EVENTS, 2));
         TestSession mortal = small.open("mortal");
         for (String id : List.of("a", "b", "c", "d")) {
@@ -316,7 +316,7 @@ class ServiceRegistryTest {
 
         mortal.closes();
 
-        assertThat(answer(watch).getCompacted().getFirstAvailableIndex()).isEqualTo(small.lastIndex() + 1);
+        assertThat(answer(watch).getServiceEvents().getEventsList()).hasSize(4);
         assertThat(small.tables().history().size()).isZero();
         assertThat(addresses(small.services("shop"))).isEmpty();
     }
@@ -473,8 +473,11 @@ class ServiceRegistryTest {
         long listed = small.lastIndex();
         session.closes();
         // All events of one index, too many for one answer.
-        assertThat(answer(small.watches("shop", listed)).getCompacted().getFirstAvailableIndex())
-                .isEqualTo(small.lastIndex() + 1);
+        ServiceEvents chunk = answer(small.watches("shop", listed)).getServiceEvents();
+        assertThat(chunk.getEventsCount()).isBetween(1, 5);
+        assertThat(chunk.hasChunk()).isTrue();
+        assertThat(chunk.getChunk().getIsLast()).isFalse();
+        assertThat(chunk.getThroughIndex()).isEqualTo(listed);
     }
 
     @Test

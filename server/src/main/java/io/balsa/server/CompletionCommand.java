@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.server.base.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.server.base.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.balsa.server;
 
+import io.balsa.server.base.CommandFailure;
+import io.balsa.server.base.ExitCode;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.json.JsonWriter;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;

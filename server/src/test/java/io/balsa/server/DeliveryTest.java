@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.http.Api;
 import io.balsa.server.http.Monitoring;

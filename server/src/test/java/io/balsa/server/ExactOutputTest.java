@@ -3,8 +3,10 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.JarProcess;
+import io.balsa.server.terminal.StandardOutput;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;

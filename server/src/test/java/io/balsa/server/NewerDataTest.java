@@ -10,6 +10,7 @@ import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.port.LogStorage;
 import io.balsa.raft.internal.port.SnapshotStorage;
 import io.balsa.raft.internal.storage.directory.DataDirectory;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;

@@ -2,10 +2,12 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.EventReader;
 import io.balsa.server.support.HttpApiClient;
+import io.balsa.server.terminal.StandardOutput;
 import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import io.balsa.cap.CapService;
 import io.balsa.cap.EmbeddedCapNode;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.access.AccessEvent;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link InstalledLauncherIT} has a run that succeeds. */
+/** {@code InstalledLauncherIT} has a run that succeeds. */
 @Tag("slow")
 @Tag("full")
 class TrainingRunTest {

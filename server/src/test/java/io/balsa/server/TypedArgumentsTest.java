@@ -3,6 +3,8 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.server.base.CommandFailure;
+import io.balsa.server.base.ExitCode;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

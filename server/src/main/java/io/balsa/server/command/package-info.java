@@ -1,8 +1,9 @@
 /**
- * The commands of {@code balsa} that talk to a cluster, one class for each group such as {@code kv} or {@code lock}, and {@code serve}.
+ * The commands of {@code balsa}, with one package for each family.
  *
- * <p>Each command reads its options, asks the cluster, and prints the result as text or JSON. Begin with {@link
- * io.balsa.server.command.KvCommand}. {@link io.balsa.server.command.Cluster} connects the commands to a cluster, and {@link
- * io.balsa.server.command.Output} prints. The package {@code offline} has the commands for files.
+ * <p>Each command reads its options, asks the cluster or reads files, and prints the result as text or JSON. Begin with
+ * {@link io.balsa.server.command.keys.KvCommand}. Three packages have no command: {@code shared} has what all families
+ * use, {@code connection} connects them to a cluster, and {@code supervision} controls the processes of
+ * {@code lock run}.
  */
 package io.balsa.server.command;

@@ -1,8 +1,8 @@
 package io.balsa.server.config;
 
 import io.balsa.raft.internal.base.logging.Redacted;
-import io.balsa.server.CommandFailure;
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.CommandFailure;
+import io.balsa.server.base.ExitCode;
 import java.nio.file.Path;
 
 /** Describes an error in a configuration file in one line: its position, the key, the value, and the expected values. */

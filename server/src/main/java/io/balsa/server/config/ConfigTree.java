@@ -3,7 +3,7 @@ package io.balsa.server.config;
 import io.balsa.discovery.internal.config.EnvironmentReferences;
 import io.balsa.discovery.internal.config.YamlTree;
 import io.balsa.raft.internal.storage.files.FileOwners;
-import io.balsa.server.TextFiles;
+import io.balsa.server.base.TextFiles;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.File;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.storage.metadata.OwnListEntry;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TlsOptions;
-import io.balsa.server.EnvironmentVariables;
+import io.balsa.server.base.EnvironmentVariables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

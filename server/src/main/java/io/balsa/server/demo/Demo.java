@@ -2,6 +2,7 @@ package io.balsa.server.demo;
 
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.server.terminal.Terminal;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.io.IOException;

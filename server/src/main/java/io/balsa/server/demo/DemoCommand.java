@@ -1,6 +1,7 @@
 package io.balsa.server.demo;
 
-import io.balsa.server.Subcommands;
+import io.balsa.server.command.shared.Subcommands;
+import io.balsa.server.terminal.Terminal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -1,7 +1,8 @@
 package io.balsa.server.demo;
 
-import io.balsa.server.ExitCode;
-import io.balsa.server.TemporaryDirectory;
+import io.balsa.server.base.ExitCode;
+import io.balsa.server.base.TemporaryDirectory;
+import io.balsa.server.terminal.Terminal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.balsa.server.demo;
 
 import io.balsa.server.demo.PartitionNode.Question;
 import io.balsa.server.demo.PartitionTraffic.Acknowledged;
+import io.balsa.server.terminal.Terminal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

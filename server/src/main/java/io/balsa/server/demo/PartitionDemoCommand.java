@@ -1,5 +1,6 @@
 package io.balsa.server.demo;
 
+import io.balsa.server.terminal.Terminal;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

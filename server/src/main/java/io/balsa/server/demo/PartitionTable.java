@@ -1,5 +1,6 @@
 package io.balsa.server.demo;
 
+import io.balsa.server.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.port.NotReadyException;
-import io.balsa.server.Cursor;
+import io.balsa.server.base.Cursor;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Map;
 import java.util.Optional;

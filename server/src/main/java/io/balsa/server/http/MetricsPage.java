@@ -1,6 +1,6 @@
 package io.balsa.server.http;
 
-import io.balsa.server.RuntimeModules;
+import io.balsa.server.base.RuntimeModules;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.NodeMetrics;
 import io.micrometer.core.instrument.Gauge;

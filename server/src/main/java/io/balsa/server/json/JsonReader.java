@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import io.balsa.server.TextFiles;
+import io.balsa.server.base.TextFiles;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.balsa.server.keyfiles;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import io.balsa.server.TextFiles;
+import io.balsa.server.base.TextFiles;
 import io.balsa.server.json.JsonFields;
 import io.balsa.server.json.JsonReader;
 import io.balsa.server.json.JsonWriter;

@@ -2,7 +2,7 @@ package io.balsa.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;

@@ -14,7 +14,7 @@ import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.ServiceClients;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.LocalPorts;
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.NodeStart;
 import io.balsa.server.node.ServedNode;

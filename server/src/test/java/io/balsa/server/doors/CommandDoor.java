@@ -1,7 +1,7 @@
 package io.balsa.server.doors;
 
 import io.balsa.server.Balsa;
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,9 +2,9 @@ package io.balsa.server.doors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.PrintableText;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
+import io.balsa.server.terminal.PrintableText;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.session.LockRequest;

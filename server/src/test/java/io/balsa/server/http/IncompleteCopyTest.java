@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.port.MemoryBudget.Use;
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;

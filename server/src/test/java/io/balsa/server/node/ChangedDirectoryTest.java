@@ -3,8 +3,8 @@ package io.balsa.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.server.CommandFailure;
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.CommandFailure;
+import io.balsa.server.base.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

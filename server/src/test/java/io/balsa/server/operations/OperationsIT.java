@@ -3,7 +3,7 @@ package io.balsa.server.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.JarProcess;
 import java.util.List;
 import org.junit.jupiter.api.MethodOrderer;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftGroupClient;
 import io.balsa.raft.tls.TlsOptions;
-import io.balsa.server.ExitCode;
+import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.Host;
 import java.io.IOException;

@@ -172,10 +172,11 @@ public record ReleasedServer(Path classes) {
                 "17");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            // These name all other classes, directly or not.
+            String program = "server/src/main/java/io/balsa/server/";
+            // These files of the last release name all its other classes, directly or not.
             List<File> first = Stream.of(
-                            "server/src/main/java/io/balsa/server/Balsa.java",
-                            "server/src/main/java/io/balsa/server/LogSetup.java",
+                            program + "Balsa.java",
+                            program + "LogSetup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroups.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroupClient.java")

@@ -1,6 +1,5 @@
 package io.balsa.server.http.api;
 
-import io.balsa.server.command.SagaCommand;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.Api.Served;
 import io.balsa.server.http.ApiException;
@@ -20,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The requests of the HTTP port for sagas, as {@link SagaCommand} has them. {@link HttpApi} lists them. */
+/** The requests of the HTTP port for sagas, as {@code SagaCommand} has them. {@link HttpApi} lists them. */
 final class HttpSagas {
     private static final String SAGA = "/v1/saga";
 

@@ -1,0 +1,2 @@
+/** The commands for users and their permissions: {@code user} and {@code role}. */
+package io.balsa.server.command.users;

@@ -1,0 +1,100 @@
+package io.balsa.server.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.server.base.ExitCode;
+import io.balsa.server.node.NodePlace;
+import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.Repository;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher of an installation, with the jar and the Java of this build. */
+@Tag("full")
+class InstalledLauncherIT {
+    /** Java would choose the Serial collector here. */
+    private static final String SMALL_MACHINE = "-XX:ActiveProcessorCount=1 -XX:MaxRAM=1g";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void javaReadsTheArchivesThatTheLauncherMakes() throws Exception {
+        Path lib = Files.createDirectory(directory.resolve("lib"));
+        Files.createDirectory(directory.resolve("bin"));
+        Files.copy(JarProcess.jar(), lib.resolve("balsa.jar"));
+        Files.copy(Repository.file("server/src/dist/lib/java.sh"), lib.resolve("java.sh"));
+        Files.copy(Repository.file("server/src/dist/bin/balsa"), directory.resolve("bin/balsa"));
+
+        for (String command : List.of("kv get", "kv export", "backup save", "snapshot verify", "serve")) {
+            // With this option, Java ends with an error if it can't read the archive.
+            assertThat(help(command, "-Xshare:on")).startsWith("Usage: balsa " + command);
+        }
+        assertThat(help("kv get", "-XX:+PrintSharedArchiveAndExit")
+                        .lines()
+                        .map(line -> line.replaceFirst("^ *\\d+: (\\S+).*", "$1")))
+                .as("the archive also serves commands with TLS and several addresses")
+                .contains(
+                        "sun.security.ssl.Finished$T13FinishedProducer",
+                        "io.balsa.raft.internal.network.client.Greeting");
+        assertThat(help("serve", SMALL_MACHINE + " -Xshare:on -Xlog:gc")).contains("Using G1");
+        for (String choice : List.of("", "-XX:+UseParallelGC")) {
+            Path file = Files.writeString(directory.resolve("options"), choice);
+            assertThat(help("serve", SMALL_MACHINE + " -Xlog:gc @" + file))
+                    .contains(choice.isEmpty() ? "Using G1" : "Using Parallel");
+        }
+        List<Path> archives;
+        try (Stream<Path> files = Files.list(lib)) {
+            archives = files.filter(file -> file.toString().endsWith(".jsa")).toList();
+        }
+        assertThat(archives).hasSize(2);
+        for (Path archive : archives) {
+            FileTime time = Files.getLastModifiedTime(archive);
+            Files.delete(archive);
+            Files.write(archive, new byte[100_000]);
+            Files.setLastModifiedTime(archive, time);
+        }
+        for (String command : List.of("kv get", "serve")) {
+            assertThat(help(command, "")).as("with a damaged archive").startsWith("Usage: balsa " + command);
+        }
+    }
+
+    @Test
+    void withoutTheLauncherANodeWarnsOfASerialCollectorThatNobodyChose() throws Exception {
+        assertThat(serveWithoutData(SMALL_MACHINE)).contains("Serial garbage collector", "-XX:+UseG1GC");
+        assertThat(serveWithoutData(SMALL_MACHINE + " -XX:+UseSerialGC")).doesNotContain("collector");
+    }
+
+    /** The node exits by itself, since its data directory is a file. */
+    private String serveWithoutData(String javaOptions) throws IOException, InterruptedException {
+        Path config = new NodePlace().configure("shop", Files.writeString(directory.resolve("n1"), ""));
+        ProcessBuilder builder = new ProcessBuilder(JarProcess.java(), "-XX:TieredStopAtLevel=1");
+        builder.command().addAll(List.of(javaOptions.split(" ")));
+        builder.command().addAll(List.of("-jar", JarProcess.jar().toString(), "serve", "--config", config.toString()));
+        Process process = builder.redirectErrorStream(true).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(out).isEqualTo(ExitCode.DATA_DIRECTORY_DAMAGED.code());
+        return out;
+    }
+
+    private String help(String command, String javaOptions) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(directory.resolve("bin/balsa").toString());
+        builder.command().addAll(List.of((command + " --help").split(" ")));
+        builder.environment().put("BALSA_CLASS_ARCHIVE", "now");
+        builder.environment().put("BALSA_JAVA_OPTS", javaOptions);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = builder.redirectErrorStream(true).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(out).isZero();
+        return out;
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of what is delivered: the jar, the archive, and the launcher of an installation. */
+package io.balsa.server.distribution;

@@ -3,7 +3,7 @@ import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.http.api.HttpApi;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;

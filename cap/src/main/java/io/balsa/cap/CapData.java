@@ -26,6 +26,7 @@ import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -97,7 +98,11 @@ public final class CapData implements AutoCloseable {
         if (!isNeeded(options.rules())) {
             return Optional.empty();
         }
-        CapData data = new CapData(node.memberMessages(), new ClusterMembers(node), options, node.memory());
+        CapData data = new CapData(
+                node.memberMessages(),
+                new ClusterMembers(node),
+                options,
+                CoordinationNodeAccess.running(node).memory());
         node.services().register(FallibleTask.PREFIX + "served maps", (FallibleTask)
                 () -> data.node().failure().or(data::isolation));
         return Optional.of(data);

@@ -7,6 +7,7 @@ import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.raft.internal.base.logging.FallibleTask;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Optional;
 
@@ -35,7 +36,7 @@ public final class CapMaps {
                 new MemberGossip(node.memberMessages(), "maps"),
                 new ClusterMembers(node),
                 options.synchronization().compression(),
-                node.memory());
+                CoordinationNodeAccess.running(node).memory());
         node.services().register(FallibleTask.PREFIX + "maps", (FallibleTask) maps.node()::failure);
         return maps;
     }

@@ -3,6 +3,7 @@ package io.balsa.cap;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +57,7 @@ public final class CapStart implements AutoCloseable {
         data = CapData.open(node, options.get());
         warnOfUnusedOptions(options.get());
         manager = Optional.of(EmbeddedCapNode.watch(node, options.get(), data.map(CapData::node), listedNodes));
-        service.orElseThrow().chargeTo(node.memory());
+        service.orElseThrow().chargeTo(CoordinationNodeAccess.running(node).memory());
         data.ifPresent(service.orElseThrow()::serve);
         service.orElseThrow().begin(manager.get());
     }

@@ -17,8 +17,9 @@ import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -219,7 +220,11 @@ class CapClientTest {
             data.put(
                     id,
                     id.equals("n1")
-                            ? new CapData(new Alone(node.id()), new ClusterMembers(node), quorum, node.memory())
+                            ? new CapData(
+                                    new Alone(node.id()),
+                                    new ClusterMembers(node),
+                                    quorum,
+                                    CoordinationNodeAccess.running(node).memory())
                             : CapData.open(node, quorum).orElseThrow());
             nodes.add(new CapService(WITHOUT_CAP, quorum, SystemClock.INSTANCE));
             nodes.get(nodes.size() - 1).serve(data.get(id));

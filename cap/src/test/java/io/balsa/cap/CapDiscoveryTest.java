@@ -17,7 +17,7 @@ import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.UnsupportedCapabilityException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;

@@ -7,7 +7,7 @@ import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.cap.map.ValueFormat;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;

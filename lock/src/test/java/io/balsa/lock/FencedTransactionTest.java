@@ -4,7 +4,7 @@ import static io.balsa.statemachine.transaction.Transactions.*;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.TransactionResult;

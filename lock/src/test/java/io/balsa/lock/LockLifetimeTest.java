@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.port.DaemonThreads;
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.testrules.TestTimeouts;

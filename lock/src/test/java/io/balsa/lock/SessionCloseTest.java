@@ -9,7 +9,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.port.DaemonThreads;
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionListener;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;

@@ -38,8 +38,8 @@ class JavadocTypesTest {
             "io.balsa.raft.storage.KeyUses",
             "io.balsa.raft.tls.PemFiles",
             "io.balsa.simulation.history.HistoryReader",
-            "io.balsa.statemachine.node.ConfiguredNodes",
-            "io.balsa.statemachine.node.LocalCluster");
+            "io.balsa.statemachine.internal.assembly.ConfiguredNodes",
+            "io.balsa.statemachine.internal.local.LocalCluster");
 
     private static final List<PublicType> TYPES = find("<module>([^<]+?)(?:/pom\\.xml)?</module>", text("pom.xml"))
             .filter(module -> !text(module + "/pom.xml").contains("<maven.deploy.skip>true"))

@@ -6,7 +6,7 @@ import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,6 +17,7 @@ import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -173,12 +174,12 @@ class RightsOfCommandsTest {
         Files.writeString(folder.resolve("keys"), "{\"key\":\"a\",\"value\":\"1\"}");
         CapOptions options = CapOptions.read(Map.of("cap.strategy", "cp"));
         AtomicReference<CapService> service = new AtomicReference<>();
-        node = CoordinationNode.builder("n1")
+        CoordinationNode.Builder builder = CoordinationNode.builder("n1")
                 .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .clusterId("secured")
                 // Tests count entries, and a leader records the time after two of these.
-                .electionTimeout(Duration.ofMinutes(5))
-                .clientService(rest -> {
+                .electionTimeout(Duration.ofMinutes(5));
+        node = CoordinationNodeAccess.clientService(builder, rest -> {
                     service.set(new CapService(rest, options, SystemClock.INSTANCE));
                     return service.get();
                 })

@@ -38,7 +38,9 @@ class ClientArchitectureTest {
                 "io.balsa.raft..storage..",
                 "io.balsa.raft..node..",
                 "io.balsa.raft.internal.assembly..",
-                "io.balsa.statemachine..node",
+                "io.balsa.statemachine..node..",
+                "io.balsa.statemachine.internal.assembly",
+                "io.balsa.statemachine.internal.local",
                 "net.openhft..",
                 "org.agrona..");
         Map<JavaClass, String> paths = new HashMap<>();

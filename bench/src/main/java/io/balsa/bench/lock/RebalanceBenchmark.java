@@ -5,7 +5,7 @@ import io.balsa.bench.peer.Deadline;
 import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionListener;
 import io.balsa.lock.Partitions;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.time.Duration;

@@ -12,7 +12,6 @@ import io.balsa.statemachine.internal.proto.Put;
 import io.balsa.statemachine.internal.proto.Right;
 import io.balsa.statemachine.internal.proto.Role;
 import io.balsa.statemachine.internal.proto.User;
-import io.balsa.statemachine.node.CheckedClient;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

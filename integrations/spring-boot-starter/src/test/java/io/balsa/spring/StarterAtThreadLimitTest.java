@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.lock.LockLostException;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.testrules.AtThreadLimit;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.testrules.ThreadLimit;

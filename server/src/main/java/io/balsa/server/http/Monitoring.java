@@ -9,6 +9,7 @@ import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.http.PortPolicy.Content;
 import io.balsa.server.json.JsonObject;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
@@ -270,13 +271,13 @@ public final class Monitoring implements AutoCloseable {
 
     /** Shows this node from now on. Called once, when it has started. */
     public void show(CoordinationNode started) {
-        show(started, new Users(started::user));
+        show(started, new Users(CoordinationNodeAccess.running(started)::user));
     }
 
     /** @param users of the node */
     void show(CoordinationNode started, Users users) {
         if (port.isPresent()) {
-            port.get().use(started.memory());
+            port.get().use(CoordinationNodeAccess.running(started).memory());
             started.services().get(SecurityMeter.SERVICE, SecurityMeter.class).ifPresent(port.get()::countClientsBy);
             metrics.show(started);
             probes.show(started);

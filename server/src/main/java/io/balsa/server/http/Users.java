@@ -4,6 +4,7 @@ import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.assembly.RunningNode;
 import io.balsa.statemachine.node.NodeUser;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -129,7 +130,7 @@ final class Users implements AutoCloseable {
         private boolean isOld;
     }
 
-    /** @param users finds the user of a client, see {@link io.balsa.statemachine.node.CoordinationNode#user} */
+    /** @param users finds the user of a client, see {@link RunningNode#user} */
     Users(Function<ClientIdentity, CompletableFuture<NodeUser>> users) {
         this(users, LIFE);
     }

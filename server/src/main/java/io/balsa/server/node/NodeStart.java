@@ -18,7 +18,8 @@ import io.balsa.server.http.Monitoring;
 import io.balsa.server.http.api.HttpApi;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.AuditLog;
-import io.balsa.statemachine.node.ConfiguredNodes;
+import io.balsa.statemachine.internal.assembly.ConfiguredNodes;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.tracing.NodeTracing;
 import io.balsa.transaction.groups.LeftTransactions;
@@ -62,7 +63,6 @@ public final class NodeStart {
         CoordinationNode.Builder builder = ConfiguredNodes.ofServer(
                         config.nodeId().value())
                 .clusterId(config.clusterId())
-                .clientService(cap::before)
                 .accessObserver(config.audit().isPresent() ? audit : AccessObserver.NONE)
                 .dataDirectory(config.dataDirectory())
                 .listenHost(config.bindAddress())
@@ -81,6 +81,7 @@ public final class NodeStart {
                         config.snapshots().logEntries(),
                         config.snapshots().keptEntries()))
                 .maxSnapshotBytesPerSecond(config.snapshots().maxTransferRate());
+        CoordinationNodeAccess.clientService(builder, cap::before);
         config.maxConnections().ifPresent(builder::maxConnections);
         config.tls().ifPresent(builder::tls);
         config.security().insecure().ifPresent(builder::insecure);

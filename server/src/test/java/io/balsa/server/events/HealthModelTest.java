@@ -21,6 +21,7 @@ import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.Verification;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.NodeMetrics;
 import io.balsa.statemachine.session.Session;
@@ -147,7 +148,8 @@ class HealthModelTest {
         services.register("mail", "a component", () -> false);
         services.register("search", "another", hang::get);
         if (trio.kind == NodeTrio.Kind.COORDINATION) {
-            MemoryShare watches = trio.node(2).memory().share(MemoryBudget.Use.WATCHES);
+            MemoryShare watches =
+                    CoordinationNodeAccess.running(trio.node(2)).memory().share(MemoryBudget.Use.WATCHES);
             watches.measure(watches::limitBytes);
             try (Session client = trio.node(0).openSession(trio.sessionOptions())) {
                 for (int i = 0; i < 35; i++) {

@@ -22,6 +22,7 @@ import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessEvent;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.Put;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -209,7 +210,8 @@ class ReplacedNodesTest implements AccessObserver {
 
     private CoordinationNode start(CoordinationNode.Builder builder) {
         CapStart cap = new CapStart(Optional.of(CapOptions.read(Map.of("cap.maps.carts", "ap"))));
-        CoordinationNode node = keep(builder.clientService(cap::before).start());
+        CoordinationNode node =
+                keep(CoordinationNodeAccess.clientService(builder, cap::before).start());
         keep(cap).begin(node);
         return node;
     }

@@ -14,6 +14,7 @@ import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.server.support.PemTls;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -75,7 +76,7 @@ class HttpTlsTest {
                 Optional.of(tls));
         port.show(node, new Users(client -> {
             SEEN.add(client);
-            return node.user(client);
+            return CoordinationNodeAccess.running(node).user(client);
         }));
         return port;
     }

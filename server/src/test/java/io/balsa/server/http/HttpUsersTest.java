@@ -13,6 +13,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.access.Demand;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.NodeUser;
 import io.balsa.statemachine.session.Session;
@@ -211,7 +212,7 @@ class HttpUsersTest {
                 new Api(List.of(broken)),
                 Optional.empty())) {
             // Each request gets a new user.
-            own.show(closing, new Users(closing::user, Duration.ZERO));
+            own.show(closing, new Users(CoordinationNodeAccess.running(closing)::user, Duration.ZERO));
             assertThat(statusOfPut(own, "/v1/broken")).isEqualTo("HTTP/1.1 500 Internal Server Error");
 
             closing.close();

@@ -8,6 +8,7 @@ import io.balsa.server.base.ExitCode;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class IncompleteCopyTest {
     void theNodeIsNotHealthyAndBecomesReadyOnlyOnce(@TempDir Path directory) {
         try (ServedNode node = ServedNode.alone(directory)) {
             AtomicBoolean isIncomplete = new AtomicBoolean(true);
-            node.node().memory().share(Use.MAPS).trackCopy(isIncomplete::get);
+            CoordinationNodeAccess.running(node.node()).memory().share(Use.MAPS).trackCopy(isIncomplete::get);
             Probes probes = new Probes();
             probes.show(node.node());
 

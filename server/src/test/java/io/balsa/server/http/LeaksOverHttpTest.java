@@ -14,6 +14,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
@@ -86,7 +87,7 @@ class LeaksOverHttpTest {
                 address -> false);
         remote.show(node, new Users(client -> {
             CHECKED.add(client);
-            return node.user(client);
+            return CoordinationNodeAccess.running(node).user(client);
         }));
         await().atMost(JarProcess.PATIENCE)
                 .until(() -> send(withoutTls, "root", "GET /metrics").body().contains("acme"));

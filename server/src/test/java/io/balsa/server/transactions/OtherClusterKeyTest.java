@@ -7,6 +7,7 @@ import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.OneNode;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.transaction.groups.LeftTransactions;
 import java.nio.file.Files;
@@ -31,14 +32,13 @@ class OtherClusterKeyTest {
                 folder.resolve("us.pem"), ClusterKey.read(other).issueForClient("eu", Optional.empty()));
         AtomicBoolean wasRead = new AtomicBoolean();
         try (CoordinationNode eu = OneNode.builder().tls(own.orElseThrow()).start();
-                CoordinationNode us = OneNode.builder()
-                        .tls(TlsOptions.clusterKey(other))
-                        .clientService(service -> request -> {
-                            if (request instanceof ClientRequest.Read) {
-                                wasRead.set(true);
-                            }
-                            return service.submit(request);
-                        })
+                CoordinationNode us = CoordinationNodeAccess.clientService(
+                                OneNode.builder().tls(TlsOptions.clusterKey(other)), service -> request -> {
+                                    if (request instanceof ClientRequest.Read) {
+                                        wasRead.set(true);
+                                    }
+                                    return service.submit(request);
+                                })
                         .start();
                 LeftTransactions left =
                         LeftTransactions.start(eu, Map.of("us", us.clientAddress()), own, Map.of("us", client))) {

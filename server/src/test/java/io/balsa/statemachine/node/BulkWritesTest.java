@@ -20,6 +20,7 @@ import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.http.api.HttpPorts;
 import io.balsa.server.support.HttpApiClient;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.LockGrant;
@@ -155,7 +156,8 @@ class BulkWritesTest {
                             Files.writeString(directory.resolve(id + "-key"), issued.key()),
                             Files.writeString(directory.resolve("ca"), ca.own().certificate())));
         }
-        start(node -> node.tls(tls.get(node.settings.id.value())));
+        start(node -> node.tls(
+                tls.get(CoordinationNodeAccess.description(node).settings.id.value())));
         options.tls(tls.get("n1"));
 
         assertPasses(writer(Way.FORWARDED), List.of(writer(Way.FORWARDED)), COUNT, BYTES, true);
@@ -264,7 +266,7 @@ class BulkWritesTest {
 
         if (closes) {
             // Its port stays open. A retry that met a closing connection would have an unknown outcome too.
-            cluster.leader.raft().close();
+            CoordinationNodeAccess.running(cluster.leader).raft().close();
         }
         cluster.electSuccessor();
 

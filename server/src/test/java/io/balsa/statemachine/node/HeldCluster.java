@@ -9,6 +9,8 @@ import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.port.Transport;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
@@ -54,11 +56,11 @@ final class HeldCluster implements AutoCloseable {
     }
 
     private CoordinationNode.Builder describe(CoordinationNode.Builder node) {
-        String id = node.settings.id.value();
+        String id = CoordinationNodeAccess.description(node).settings.id.value();
         Set<String> keys = arrived.computeIfAbsent(id, any -> ConcurrentHashMap.newKeySet());
-        return node.electionTimeout(Duration.ofSeconds(5))
-                .transport(transport -> new Holding(id, transport))
-                .clientService(service -> new Noting(service, keys));
+        CoordinationNodeAccess.description(node).transport = transport -> new Holding(id, transport);
+        return CoordinationNodeAccess.clientService(
+                node.electionTimeout(Duration.ofSeconds(5)), service -> new Noting(service, keys));
     }
 
     static void await(String what, Callable<Boolean> condition) {
@@ -70,14 +72,16 @@ final class HeldCluster implements AutoCloseable {
     }
 
     private long lastIndex() {
-        return leader.raft().status().lastIndex();
+        return CoordinationNodeAccess.running(leader).raft().status().lastIndex();
     }
 
     /** Lets the leader commit what is in its log now, and nothing more. Returns the last index. */
     long hold() {
         long last = lastIndex();
         maxAcknowledged = last;
-        await("the commit", () -> leader.raft().status().lastApplied() >= last);
+        await(
+                "the commit",
+                () -> CoordinationNodeAccess.running(leader).raft().status().lastApplied() >= last);
         return last;
     }
 
@@ -96,10 +100,11 @@ final class HeldCluster implements AutoCloseable {
     /** Waits until the leader has appended what it may and both followers have that. Returns the last index. */
     long awaitReplicated() {
         // The driver takes requests in their order, so it has seen all commands when it has confirmed a read.
-        leader.raft().awaitReady(TestTimeouts.DEFAULT);
+        CoordinationNodeAccess.running(leader).raft().awaitReady(TestTimeouts.DEFAULT);
         awaitEntryAfter(maxAcknowledged);
         await("the replication", () -> nodes.nodes().stream()
-                .allMatch(node -> node.raft().status().lastIndex() == lastIndex()));
+                .allMatch(node ->
+                        CoordinationNodeAccess.running(node).raft().status().lastIndex() == lastIndex()));
         return lastIndex();
     }
 

@@ -6,17 +6,11 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.HeapBounds;
 import io.balsa.raft.internal.assembly.NodeMemory;
-import io.balsa.raft.internal.assembly.NodeSettings;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.local.CutTransport;
-import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.MemoryBudget;
-import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.Leadership;
 import io.balsa.raft.node.RaftNode;
-import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.node.RoleListener;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Health;
@@ -24,12 +18,16 @@ import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessObserver;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.assembly.NodeAssembly;
+import io.balsa.statemachine.internal.assembly.NodeDescription;
+import io.balsa.statemachine.internal.assembly.RunningNode;
+import io.balsa.statemachine.internal.tracing.NodeTracingAccess;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -45,23 +43,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * One server of a cluster that runs in the process of an application. It has the Raft node with its log, its connections,
  * its state machine and its client port. Thread-safe.
  */
 public final class CoordinationNode implements AutoCloseable {
-    private final NodeAssembly.Running parts;
+    static {
+        CoordinationNodeAccess.install(front -> front.parts, builder -> builder.description);
+    }
+
+    private final RunningNode parts;
     private final RaftNode node;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CompletableFuture<Void> fullyClosed = new CompletableFuture<>();
 
-    CoordinationNode(NodeAssembly.Running parts) {
+    private CoordinationNode(RunningNode parts) {
         this.parts = parts;
-        this.node = parts.node();
+        this.node = parts.raft();
     }
 
     /** Begins the description of a node with this name. */
@@ -123,11 +122,6 @@ public final class CoordinationNode implements AutoCloseable {
         return parts.monitor().services();
     }
 
-    /** The memory budget of this node, with what is used of each share. */
-    public MemoryBudget memory() {
-        return parts.memory();
-    }
-
     /** Like {@link StateClient#generation}, from this node's state: 0 until it has applied the entry that sets it. Does not block. */
     public long generation() {
         return parts.stateMachine().generation();
@@ -136,15 +130,6 @@ public final class CoordinationNode implements AutoCloseable {
     /** An upper bound of the bytes of a key's value in this node's state, which may lag behind the leader's. Does not block. */
     public int maxValueBytesOf(String key) {
         return parts.stateMachine().maxValueBytesOf(key);
-    }
-
-    RaftNode raft() {
-        return node;
-    }
-
-    /** For {@link NodeMetrics}. */
-    NodeAssembly.Running parts() {
-        return parts;
     }
 
     /** Unlike {@link #halted}, this completes only in {@link #close}, so the meters of a halted node still show it. */
@@ -172,7 +157,7 @@ public final class CoordinationNode implements AutoCloseable {
         return node.leaderships();
     }
 
-    /** This node and the members that it is connected to; see {@link RaftNode#reachableMembers}. */
+    /** This node and the members that it is connected to. A member counts until a connection to it has failed. */
     public Set<NodeId> reachableMembers() {
         return node.reachableMembers();
     }
@@ -187,12 +172,18 @@ public final class CoordinationNode implements AutoCloseable {
         return node.exclusion();
     }
 
-    /** Completed when the node learns that it no longer belongs to the cluster; see {@link RaftNode#excluded}. */
+    /**
+     * Completed when the node learns that it no longer belongs to the cluster, because it was removed or the others
+     * reject it. It keeps running without a leader, so that its status can be read. The application may close it.
+     */
     public CompletableFuture<Exclusion> excluded() {
         return node.excluded();
     }
 
-    /** Whether this node has lost its data, and comes back when it is closed and started again; see {@link RaftNode#mustStartAgain}. */
+    /**
+     * Whether this node must be closed and started again to rejoin, because it has lost its data or was removed while
+     * it was down. This is known when {@link #excluded} completes.
+     */
     public boolean mustStartAgain() {
         return node.mustStartAgain();
     }
@@ -260,16 +251,6 @@ public final class CoordinationNode implements AutoCloseable {
         return parts.sessions().withoutSession(options);
     }
 
-    /**
-     * The user whose requests another port of this process takes.
-     *
-     * @return fails with {@link io.balsa.raft.internal.port.ClientRefusedException} if the credentials are wrong
-     */
-    public CompletableFuture<NodeUser> user(ClientIdentity client) {
-        Objects.requireNonNull(client, "client");
-        return parts.access().user(client).thenApply(user -> new CheckedUser(user, parts.sessions()));
-    }
-
     /** Whether the cluster has users, as far as this node knows. Without users, each client may do everything. */
     public boolean hasUsers() {
         return parts.access().rules().hasUsers();
@@ -296,46 +277,17 @@ public final class CoordinationNode implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
-        }
-        // An earlier interrupt would skip the handover, and leave the log open.
-        boolean wasInterrupted = Thread.interrupted();
-        try {
-            parts.sessions().refuseNew();
-            parts.closeAll().run();
-            parts.sessions().close();
-        } finally {
-            fullyClosed.complete(null);
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
+        if (closed.compareAndSet(false, true)) {
+            parts.close(() -> fullyClosed.complete(null));
         }
     }
 
     /** Describes a node and starts it. */
     public static final class Builder {
-        final NodeSettings settings;
-        /** How long a connection to another node may take. */
-        Duration rpcTimeout = Duration.ofSeconds(2);
-
-        UnaryOperator<Transport> transport = UnaryOperator.identity();
-        UnaryOperator<MemberMessages> memberMessages = UnaryOperator.identity();
-        UnaryOperator<RaftService> clientService = UnaryOperator.identity();
-        Optional<NodeTracing> tracing = Optional.empty();
-        AccessObserver accessObserver = AccessObserver.NONE;
-        RoleListener roleListener = change -> {};
-        Optional<BiConsumer<Long, List<String>>> story = Optional.empty();
-        boolean daemon;
-        String clientHost = "";
-        int clientPort;
-        OptionalInt maxConnections = OptionalInt.empty();
-        long maxStateBytes =
-                MemoryBudget.defaultStateBytes(HeapBounds.ofThisProcess().heapBytes());
-        final RaftOptions.Builder options = HeapBounds.ofThisProcess().raftOptions();
+        private final NodeDescription description;
 
         private Builder(String nodeId) {
-            settings = new NodeSettings(nodeId, "balsa");
+            description = new NodeDescription(nodeId);
         }
 
         /**
@@ -348,7 +300,7 @@ public final class CoordinationNode implements AutoCloseable {
          * @throws IllegalArgumentException if the same name was added with another address
          */
         public Builder member(String nodeId, String address) {
-            settings.addMember(nodeId, address);
+            description.settings.addMember(nodeId, address);
             return this;
         }
 
@@ -357,7 +309,7 @@ public final class CoordinationNode implements AutoCloseable {
          * replicated, so give every node that of all members. With the key {@code zone}, health warns if the loss of one zone would cost the quorum.
          */
         public Builder metadata(String nodeId, Map<String, String> metadata) {
-            settings.setMetadata(nodeId, metadata);
+            description.settings.setMetadata(nodeId, metadata);
             return this;
         }
 
@@ -366,7 +318,7 @@ public final class CoordinationNode implements AutoCloseable {
          * members of the cluster and this node. After the node was added, this has no effect.
          */
         public Builder join() {
-            settings.joining = true;
+            description.settings.joining = true;
             return this;
         }
 
@@ -378,7 +330,7 @@ public final class CoordinationNode implements AutoCloseable {
          * @throws IllegalArgumentException if the same name was added with another address or role
          */
         public Builder worker(String nodeId, String address) {
-            settings.addWorker(nodeId, address);
+            description.settings.addWorker(nodeId, address);
             return this;
         }
 
@@ -390,7 +342,7 @@ public final class CoordinationNode implements AutoCloseable {
          * A node that restarts without itself in its list stays as a learner until it stops. {@link CoordinationNode#health} says what is pending, and why.
          */
         public Builder followMemberList() {
-            settings.followsList = true;
+            description.settings.followsList = true;
             return this;
         }
 
@@ -406,7 +358,7 @@ public final class CoordinationNode implements AutoCloseable {
          * none, the node may need a second start; see {@link CoordinationNode#mustStartAgain}.
          */
         public Builder restoreLostMembers() {
-            settings.restoresLost = true;
+            description.settings.restoresLost = true;
             return this;
         }
 
@@ -421,51 +373,26 @@ public final class CoordinationNode implements AutoCloseable {
          * @throws IllegalArgumentException if it is this node itself
          */
         public Builder unsafeFoundWithout(String nodeId) {
-            settings.foundWithout(nodeId);
+            description.settings.foundWithout(nodeId);
             return this;
         }
 
         /** The id of the cluster. Members of other clusters are refused. The default is {@code balsa}. */
         public Builder clusterId(String newClusterId) {
-            settings.clusterId = Objects.requireNonNull(newClusterId, "clusterId");
+            description.settings.clusterId = Objects.requireNonNull(newClusterId, "clusterId");
             return this;
         }
 
         /** The directory for the data of the node. It is created if it is missing. */
         public Builder dataDirectory(Path directory) {
-            settings.keepIn(directory);
+            description.settings.keepIn(directory);
             return this;
         }
 
         /** Keeps all data in memory, for tests. After a restart the node has lost its votes and its log, which Raft relies on. */
         public Builder inMemory() {
-            return inMemory(new NodeMemory());
-        }
-
-        /** Keeps all data in a memory that an earlier run of the node may have filled. */
-        Builder inMemory(NodeMemory newMemory) {
-            settings.keepIn(() -> newMemory);
-            return this;
-        }
-
-        /** Wraps the transport of the node. */
-        Builder transport(UnaryOperator<Transport> change) {
-            this.transport = change;
-            return this;
-        }
-
-        /** Loses all messages to and from some servers. */
-        Builder cutFrom(Predicate<NodeId> isCut) {
-            this.memberMessages = messages -> new CutMessages(messages, isCut);
-            return transport(there -> new CutTransport(there, isCut));
-        }
-
-        /**
-         * Changes what serves clients and sessions: for parts of Balsa that refuse or delay some of their requests, or that answer requests
-         * of their own as a {@code PartsService}.
-         */
-        public Builder clientService(UnaryOperator<RaftService> change) {
-            this.clientService = Objects.requireNonNull(change, "change");
+            NodeMemory memory = new NodeMemory();
+            description.settings.keepIn(() -> memory);
             return this;
         }
 
@@ -474,19 +401,19 @@ public final class CoordinationNode implements AutoCloseable {
          * and of each refused login. The default is {@link AccessObserver#NONE}.
          */
         public Builder accessObserver(AccessObserver observer) {
-            this.accessObserver = Objects.requireNonNull(observer, "observer");
+            description.accessObserver = Objects.requireNonNull(observer, "observer");
             return this;
         }
 
         /** Adds the work of this node to the traces of its clients. The default traces nothing. */
         public Builder tracing(NodeTracing newTracing) {
-            this.tracing = Optional.of(newTracing);
+            description.tracing = Optional.of(NodeTracingAccess.tracer(newTracing));
             return this;
         }
 
         /** How the node writes its log. The default is {@link LogStorageKind#SEGMENT}. It may change at each start. */
         public Builder logStorage(LogStorageKind kind) {
-            settings.logStorage = Objects.requireNonNull(kind, "kind");
+            description.settings.logStorage = Objects.requireNonNull(kind, "kind");
             return this;
         }
 
@@ -495,7 +422,7 @@ public final class CoordinationNode implements AutoCloseable {
          * needs the current key, and the keys of older data must be given too. Each node may have keys of its own.
          */
         public Builder encryption(EncryptionKeys keys) {
-            settings.encryption = Objects.requireNonNull(keys, "keys");
+            description.settings.encryption = Objects.requireNonNull(keys, "keys");
             return this;
         }
 
@@ -516,7 +443,7 @@ public final class CoordinationNode implements AutoCloseable {
          * the port for members.
          */
         public Builder clientPort(int port) {
-            this.clientPort = port;
+            description.clientPort = port;
             return this;
         }
 
@@ -531,19 +458,19 @@ public final class CoordinationNode implements AutoCloseable {
             if (max < 1) {
                 throw new IllegalArgumentException("the limit of client connections must be at least 1, not " + max);
             }
-            this.maxConnections = OptionalInt.of(max);
+            description.maxConnections = OptionalInt.of(max);
             return this;
         }
 
         /** The host name or address for clients. The default is the host of the member address. */
         public Builder clientHost(String host) {
-            this.clientHost = Objects.requireNonNull(host, "host");
+            description.clientHost = Objects.requireNonNull(host, "host");
             return this;
         }
 
         /** The address to listen on, for example {@code 0.0.0.0}. The default is the host of the member address. */
         public Builder listenHost(String host) {
-            settings.listenHost = Objects.requireNonNull(host, "host");
+            description.settings.listenHost = Objects.requireNonNull(host, "host");
             return this;
         }
 
@@ -554,7 +481,7 @@ public final class CoordinationNode implements AutoCloseable {
          * io.balsa.raft.tls.TlsFileException} if a file can't be used.
          */
         public Builder tls(TlsOptions options) {
-            settings.security.tls = Optional.of(options);
+            description.settings.security.tls = Optional.of(options);
             return this;
         }
 
@@ -572,7 +499,7 @@ public final class CoordinationNode implements AutoCloseable {
          * from plain text to TLS.
          */
         public Builder insecure(InsecureMode mode) {
-            settings.security.insecure = Optional.of(mode);
+            description.settings.security.insecure = Optional.of(mode);
             return this;
         }
 
@@ -583,13 +510,13 @@ public final class CoordinationNode implements AutoCloseable {
          * certificate has it. A cluster key needs no names.
          */
         public Builder nodeNames(String... names) {
-            settings.security.addNodeNames(List.of(names));
+            description.settings.security.addNodeNames(List.of(names));
             return this;
         }
 
         /** The time between the heartbeats of an idle leader. The default is 100 ms. */
         public Builder heartbeatInterval(Duration interval) {
-            options.heartbeatInterval(interval);
+            description.options.heartbeatInterval(interval);
             return this;
         }
 
@@ -600,37 +527,37 @@ public final class CoordinationNode implements AutoCloseable {
          * earlier versions did not store it.
          */
         public Builder electionTimeout(Duration timeout) {
-            options.electionTimeout(timeout);
+            description.options.electionTimeout(timeout);
             return this;
         }
 
         /** The timeout for a connection between nodes, and for its handshake. The default is 2 s. */
         public Builder rpcTimeout(Duration timeout) {
-            this.rpcTimeout = timeout;
+            description.rpcTimeout = timeout;
             return this;
         }
 
         /** How long a leader that is closed waits until another node leads. The default is 2 s; zero does not wait. */
         public Builder handoverTimeout(Duration timeout) {
-            options.handoverTimeout(timeout);
+            description.options.handoverTimeout(timeout);
             return this;
         }
 
         /** When the node takes a snapshot, and how much of the log it keeps for slow followers. */
         public Builder compaction(CompactionPolicy policy) {
-            options.compaction(policy);
+            description.options.compaction(policy);
             return this;
         }
 
         /** The highest rate at which a leader sends snapshots, in bytes for each second. The default is 64 MiB. */
         public Builder maxSnapshotBytesPerSecond(long bytes) {
-            options.maxSnapshotBytesPerSecond(bytes);
+            description.options.maxSnapshotBytesPerSecond(bytes);
             return this;
         }
 
         /** From 1 to 100, which is the default. A node with a lower priority waits longer before it starts an election. */
         public Builder electionPriority(int priority) {
-            options.electionPriority(priority);
+            description.options.electionPriority(priority);
             return this;
         }
 
@@ -639,7 +566,7 @@ public final class CoordinationNode implements AutoCloseable {
          * default is 10.
          */
         public Builder maxClockDriftPercent(int percent) {
-            options.maxClockDriftPercent(percent);
+            description.options.maxClockDriftPercent(percent);
             return this;
         }
 
@@ -651,7 +578,7 @@ public final class CoordinationNode implements AutoCloseable {
          * @param bytes from 1 MiB to half of the largest heap
          */
         public Builder maxStateBytes(long bytes) {
-            this.maxStateBytes =
+            description.maxStateBytes =
                     MemoryBudget.checkStateBytes(HeapBounds.ofThisProcess().heapBytes(), bytes);
             return this;
         }
@@ -668,7 +595,7 @@ public final class CoordinationNode implements AutoCloseable {
          * @throws java.io.UncheckedIOException if the node can't listen on an address
          */
         public CoordinationNode start() {
-            return NodeAssembly.start(this);
+            return new CoordinationNode(NodeAssembly.start(description));
         }
     }
 }

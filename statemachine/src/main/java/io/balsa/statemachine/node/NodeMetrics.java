@@ -7,6 +7,9 @@ import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateSize;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.assembly.LockWaitMeters;
+import io.balsa.statemachine.internal.assembly.RunningNode;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -42,15 +45,10 @@ public final class NodeMetrics implements MeterBinder {
         BoundMeters meters = BoundMeters.until(node.whenClosed(), registry);
         Tags tags =
                 Tags.of("cluster", node.status().clusterId(), "node", node.id().toString());
-        LockWaitMeters waits = new LockWaitMeters(node, meters, tags);
+        RunningNode running = CoordinationNodeAccess.running(node);
+        LockWaitMeters waits = new LockWaitMeters(running, meters, tags);
         bound.add(new RaftMeters(
-                node.raft(),
-                node.parts().tls(),
-                node.parts().monitor(),
-                node.parts().refusals(),
-                meters,
-                tags,
-                waits::measure));
+                running.raft(), running.tls(), running.monitor(), running.refusals(), meters, tags, waits::measure));
         bindState(meters, tags);
         bindMemory(meters, tags);
         bindConnections(meters, tags);
@@ -81,13 +79,15 @@ public final class NodeMetrics implements MeterBinder {
 
     private void bindMemory(BoundMeters meters, Tags tags) {
         for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
-            meters.add(Gauge.builder("balsa.memory.used", node, own -> own.memory()
+            meters.add(Gauge.builder("balsa.memory.used", node, own -> CoordinationNodeAccess.running(own)
+                            .memory()
                             .share(use)
                             .usedBytes())
                     .description("Memory that is in use, per share of the node's budget")
                     .baseUnit(BaseUnits.BYTES)
                     .tags(tags.and("share", use.label()))::register);
-            meters.add(Gauge.builder("balsa.memory.limit", node, own -> own.memory()
+            meters.add(Gauge.builder("balsa.memory.limit", node, own -> CoordinationNodeAccess.running(own)
+                            .memory()
                             .share(use)
                             .limitBytes())
                     .description("The size of each share of the node's memory budget")

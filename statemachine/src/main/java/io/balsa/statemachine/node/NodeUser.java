@@ -25,7 +25,7 @@ public interface NodeUser {
      * Logs in again if the cluster's users have changed, so that {@link #require} does not reject a password that is
      * still being verified.
      *
-     * @return fails like {@link CoordinationNode#user}
+     * @return fails if the credentials are wrong
      */
     default CompletableFuture<Void> refresh() {
         return CompletableFuture.completedFuture(null);

@@ -1,6 +1,5 @@
 /**
- * Servers that run in the process of an application. A node joins the Raft node, its storage and connections, the state
- * machine and the port for clients. Begin with {@link io.balsa.statemachine.node.CoordinationNode}, then {@code
- * NodeAssembly}, which creates the parts.
+ * Servers that run in the process of an application. A node joins the Raft node, its storage and connections, the
+ * state machine and the port for clients. Begin with {@link CoordinationNode}.
  */
 package io.balsa.statemachine.node;

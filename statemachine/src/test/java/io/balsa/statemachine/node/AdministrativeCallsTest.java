@@ -14,6 +14,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.Verification;
 import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -202,7 +203,7 @@ class AdministrativeCallsTest {
                 node::changeMembers,
                 node::transferLeadership,
                 node::verify,
-                node.raft()::takeSnapshot,
+                CoordinationNodeAccess.running(node).raft()::takeSnapshot,
                 node::awaitReady,
                 node::status,
                 node::close);

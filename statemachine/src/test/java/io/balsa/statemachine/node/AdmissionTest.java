@@ -12,6 +12,8 @@ import io.balsa.raft.internal.port.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.RandomLogs;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.internal.node.CommandCost;
 import io.balsa.statemachine.internal.node.CommandGate;
 import io.balsa.statemachine.internal.proto.Action;
@@ -69,7 +71,7 @@ class AdmissionTest {
     AdmissionTest() {
         CoordinationNode node = leader.node("n1");
         gate = new CommandGate(node.id(), this::append, machine, memory, UnaryOperator.identity());
-        gate.join(node.raft(), PeerDirectory.UNKNOWN);
+        gate.join(CoordinationNodeAccess.running(node).raft(), PeerDirectory.UNKNOWN);
     }
 
     @BeforeAll

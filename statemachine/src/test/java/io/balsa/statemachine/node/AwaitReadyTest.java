@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.NotReadyException;
+import io.balsa.statemachine.internal.local.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

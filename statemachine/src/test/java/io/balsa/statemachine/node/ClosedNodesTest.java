@@ -19,6 +19,8 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
@@ -116,7 +118,7 @@ class ClosedNodesTest {
 
     /** Applies the rule to a node on all addresses, without listening there. */
     private static Tls exposed(CoordinationNode.Builder node) {
-        NodeSettings settings = node.listenHost("0.0.0.0").settings;
+        NodeSettings settings = CoordinationNodeAccess.description(node.listenHost("0.0.0.0")).settings;
         return settings.security.open(settings, HostAndPort.parse("127.0.0.1:7101"), List.of());
     }
 

@@ -10,6 +10,8 @@ import io.balsa.raft.internal.storage.directory.StoppedNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
@@ -127,7 +129,7 @@ class DataDirectoriesTest {
     private static void change(TestCluster cluster, MembershipChange change) {
         Awaitility.await()
                 .atMost(TestTimeouts.DEFAULT)
-                .until(() -> cluster.node(cluster.awaitLeader())
+                .until(() -> CoordinationNodeAccess.running(cluster.node(cluster.awaitLeader()))
                                 .raft()
                                 .changeMembership(change)
                                 .get()

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Session;
@@ -49,11 +51,11 @@ class EmbeddedReadsTest {
     void aWorkerThatHasJustJoinedServesItsSession() {
         List<Integer> ports = LocalPorts.free(2);
         AtomicInteger atLeader = new AtomicInteger();
-        try (CoordinationNode voter = voterOrWorker("voter", ports)
-                        .clientService(node -> request -> {
-                            atLeader.addAndGet(request instanceof ClientRequest.Read ? 1 : 0);
-                            return node.submit(request);
-                        })
+        try (CoordinationNode voter = CoordinationNodeAccess.clientService(
+                                voterOrWorker("voter", ports), node -> request -> {
+                                    atLeader.addAndGet(request instanceof ClientRequest.Read ? 1 : 0);
+                                    return node.submit(request);
+                                })
                         .start();
                 CoordinationNode worker = voterOrWorker("worker", ports).start();
                 Session session = worker.openSession(OPTIONS)) {
@@ -137,8 +139,10 @@ class EmbeddedReadsTest {
     void aLocalGetPassesTheApplicationsClientService() {
         try (LocalCluster cluster = LocalCluster.start(
                         1,
-                        builder -> builder.clientService(node ->
-                                request -> request instanceof ClientRequest.Read read && read.consistency() == LOCAL
+                        builder -> CoordinationNodeAccess.clientService(
+                                builder,
+                                node -> request -> request instanceof ClientRequest.Read read
+                                                && read.consistency() == LOCAL
                                         ? CompletableFuture.completedFuture(new ClientResponse.Denied("no local reads"))
                                         : node.submit(request)));
                 Session session = cluster.nodes().get(0).openSession(OPTIONS)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.SessionState;

@@ -20,6 +20,8 @@ import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
@@ -73,10 +75,13 @@ class ForwardingTest {
             }
         };
         // A slow machine must not cost the leadership.
-        cluster = LocalCluster.start(3, node -> node.clientHost("127.0.0.2")
-                .electionTimeout(Duration.ofSeconds(2))
-                .accessObserver(observer)
-                .clientService(service -> new Holding(service, "")));
+        cluster = LocalCluster.start(
+                3,
+                node -> CoordinationNodeAccess.clientService(
+                        node.clientHost("127.0.0.2")
+                                .electionTimeout(Duration.ofSeconds(2))
+                                .accessObserver(observer),
+                        service -> new Holding(service, "")));
         leader = cluster.node(cluster.awaitLeader(LONG));
         follower = cluster.nodes().stream()
                 .filter(node -> !node.id().equals(leader.id()))
@@ -121,7 +126,10 @@ class ForwardingTest {
     }
 
     private static long requestBytes(CoordinationNode node) {
-        return node.memory().share(MemoryBudget.Use.REQUESTS).usedBytes();
+        return CoordinationNodeAccess.running(node)
+                .memory()
+                .share(MemoryBudget.Use.REQUESTS)
+                .usedBytes();
     }
 
     @Test
@@ -132,7 +140,10 @@ class ForwardingTest {
                     .toList();
             assertThat(puts.stream().map(CompletableFuture::join)).isSorted();
 
-            leader.raft().transferLeadership(Optional.empty()).join();
+            CoordinationNodeAccess.running(leader)
+                    .raft()
+                    .transferLeadership(Optional.empty())
+                    .join();
             session.keyValues().put("key", "last");
             assertThat(session.keyValues().get("key").orElseThrow().text()).isEqualTo("last");
         }

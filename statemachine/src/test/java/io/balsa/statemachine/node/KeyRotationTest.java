@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;

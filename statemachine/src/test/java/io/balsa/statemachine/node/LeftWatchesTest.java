@@ -8,6 +8,7 @@ import io.balsa.raft.internal.port.RequestTrace;
 import io.balsa.raft.internal.port.Watcher;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.proto.Query;
 import io.balsa.statemachine.internal.proto.WatchKey;
 import io.balsa.statemachine.internal.state.FormatVersions;
@@ -36,11 +37,18 @@ class LeftWatchesTest {
                 }
             };
             left.end();
-            ClientResponse response = node.raft()
+            ClientResponse response = CoordinationNodeAccess.running(node)
+                    .raft()
                     .submit(new ClientRequest.Read(ReadConsistency.LOCAL, 0, QUERY, 600_000, RequestTrace.NONE, left))
                     .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             assertThat(response).isInstanceOf(ClientResponse.ReadTimedOut.class);
-            assertThat(node.raft().figures().requests().get(1).pending()).isZero();
+            assertThat(CoordinationNodeAccess.running(node)
+                            .raft()
+                            .figures()
+                            .requests()
+                            .get(1)
+                            .pending())
+                    .isZero();
         }
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
@@ -86,7 +87,11 @@ class LostFirstNodeTest {
     /** Asks each node until the leader has made the change. */
     private void change(MembershipChange change) {
         await().atMost(PATIENCE).until(() -> running.values().stream()
-                .anyMatch(node -> node.raft().changeMembership(change).join() instanceof ClientResponse.Done));
+                .anyMatch(node -> CoordinationNodeAccess.running(node)
+                                .raft()
+                                .changeMembership(change)
+                                .join()
+                        instanceof ClientResponse.Done));
     }
 
     private void addOthers() {

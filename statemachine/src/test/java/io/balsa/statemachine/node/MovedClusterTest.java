@@ -9,6 +9,7 @@ import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.testrules.TestTimeouts;
@@ -200,7 +201,11 @@ class MovedClusterTest {
         running.put("n4", builder("n4").join().start());
         MembershipChange add = new MembershipChange.AddLearner(NodeId.of("n4"), addresses.get("n4"));
         await("n4 to be added")
-                .until(() -> awaitLeader().raft().changeMembership(add).join() instanceof ClientResponse.Done);
+                .until(() -> CoordinationNodeAccess.running(awaitLeader())
+                                .raft()
+                                .changeMembership(add)
+                                .join()
+                        instanceof ClientResponse.Done);
         assertServes();
         stop("n4");
         move("n4");

@@ -3,6 +3,7 @@ package io.balsa.statemachine.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.util.Set;

@@ -6,6 +6,8 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.node.NodeFigures;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
@@ -172,7 +174,7 @@ class NodeMetricsTest {
     }
 
     private static long requests(CoordinationNode node) {
-        return node.raft().figures().requests().stream()
+        return CoordinationNodeAccess.running(node).raft().figures().requests().stream()
                 .filter(kind -> !kind.kind().equals("command"))
                 .mapToLong(NodeFigures.Requests::accepted)
                 .sum();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.internal.network.tls.CertificateAuthority;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.testrules.TestTimeouts;
@@ -35,7 +37,8 @@ class TlsClusterTest {
     void electsServesAndTakesRenewedCertificatesWhileItRuns() throws IOException {
         renewAll("first authority");
         try (TestCluster cluster = TestCluster.stopped(3, directory)) {
-            cluster.describe(node -> node.tls(options(node.settings.id.value())));
+            cluster.describe(node -> node.tls(
+                    options(CoordinationNodeAccess.description(node).settings.id.value())));
             NODES.forEach(cluster::start);
             String leader = cluster.awaitLeader();
             try (Session session = connect(cluster)) {

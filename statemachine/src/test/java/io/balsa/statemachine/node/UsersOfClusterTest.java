@@ -14,6 +14,8 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.KeyListener;
 import io.balsa.statemachine.session.KeyValue;
@@ -64,8 +66,10 @@ class UsersOfClusterTest {
             cluster.awaitLeader();
             CoordinationNode node = cluster.node(cluster.awaitFollower());
             try (StateClient application = node.withoutSession(OPTIONS);
-                    StateClient unknown =
-                            node.user(client(Optional.empty())).join().withoutSession(OPTIONS)) {
+                    StateClient unknown = CoordinationNodeAccess.running(node)
+                            .user(client(Optional.empty()))
+                            .join()
+                            .withoutSession(OPTIONS)) {
                 unknown.keyValues().put("shop/a", "1");
                 Users users = application.users();
                 Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> isAdded(users, "root"));
@@ -80,7 +84,8 @@ class UsersOfClusterTest {
                 users.addRole("seller", List.of(new Grant(Right.WRITE, "shop/")));
                 users.add("shop", Optional.empty(), Set.of("seller"), false);
                 Users.NewToken token = users.addToken("shop", Optional.of(Duration.ofDays(90)));
-                NodeUser shop = node.user(client(Optional.of(Credentials.token(token.text()))))
+                NodeUser shop = CoordinationNodeAccess.running(node)
+                        .user(client(Optional.of(Credentials.token(token.text()))))
                         .join();
                 assertThat(shop.name()).isEqualTo("shop");
                 check(users, shop);
@@ -106,8 +111,10 @@ class UsersOfClusterTest {
             cluster.stop("n1");
             CoordinationNode node = cluster.start("n1");
             assertThat(node.hasUsers()).isTrue();
-            try (StateClient unknown =
-                    node.user(client(Optional.empty())).join().withoutSession(OPTIONS)) {
+            try (StateClient unknown = CoordinationNodeAccess.running(node)
+                    .user(client(Optional.empty()))
+                    .join()
+                    .withoutSession(OPTIONS)) {
                 assertThatThrownBy(() -> unknown.keyValues().get("a", ReadConsistency.LOCAL))
                         .isInstanceOf(AccessDeniedException.class);
             }
@@ -124,7 +131,8 @@ class UsersOfClusterTest {
                 users.addRole("reader", List.of(new Grant(Right.READ, "shop/")));
                 users.add("shop", Optional.of("secret"), Set.of("reader"), false);
                 BlockingQueue<String> told = new LinkedBlockingQueue<>();
-                NodeUser shop = node.user(client(Optional.of(Credentials.password("shop", "secret"))))
+                NodeUser shop = CoordinationNodeAccess.running(node)
+                        .user(client(Optional.of(Credentials.password("shop", "secret"))))
                         .join();
                 try (StateClient reader = shop.withoutSession(OPTIONS)) {
                     reader.watchKey("shop/a", new KeyListener() {

@@ -8,8 +8,9 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.client.wire.Failures;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,8 @@ class BusyClusterTest {
                 .openTimeout(Duration.ofSeconds(40))
                 .build();
         List<SessionState> states = new CopyOnWriteArrayList<>();
-        try (LocalCluster cluster = LocalCluster.start(1, node -> node.clientService(this::limited));
+        try (LocalCluster cluster =
+                        LocalCluster.start(1, node -> CoordinationNodeAccess.clientService(node, this::limited));
                 // In this process each refusal comes at once. A timeout before it would leave the outcome unknown.
                 Session session = cluster.node("n1").openSession(options)) {
             session.addListener(states::add);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.RequestException;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.testrules.TestSeeds;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.raft.client.RequestException;
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.ClientSession;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.WatchServices;
-import io.balsa.statemachine.node.TestCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -10,7 +10,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.ClientSession;
 import io.balsa.statemachine.internal.client.engine.Operation;
-import io.balsa.statemachine.internal.client.engine.Outcome;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.AwaitedLock;
 import io.balsa.statemachine.internal.proto.Error;

@@ -4,7 +4,7 @@ import static io.balsa.statemachine.session.TestClients.LONG;
 import static io.balsa.statemachine.session.TestClients.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,8 +11,10 @@ import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.RequestTrace;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.access.Demands;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.LocalCluster;
+import io.balsa.statemachine.internal.tracing.NodeTracingAccess;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.node.NodeMetrics;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
@@ -160,7 +162,8 @@ class TracingTest {
     @Test
     void aRefusedCommandSaysWhyInBothSpans() {
         try (LocalCluster cluster = LocalCluster.start(
-                        1, node -> node.clientService(TracingTest::withoutPuts).tracing(nodes));
+                        1, node -> CoordinationNodeAccess.clientService(node, TracingTest::withoutPuts)
+                                .tracing(nodes));
                 Session session = Session.connect(cluster.clientAddresses(), options())) {
             inSpan(() -> assertThatThrownBy(() -> session.keyValues().put("k", VALUE))
                     .isInstanceOf(AccessDeniedException.class));
@@ -286,7 +289,7 @@ class TracingTest {
     void aCommandThatNamesItsTimeoutIsNotTracedForThat() {
         ClientRequest.Propose command = new ClientRequest.Propose(VALUE, false, RequestTrace.NONE, 5_000, false);
         List<ClientRequest> passed = new ArrayList<>();
-        RaftService traced = nodes.before(NodeId.of("n1"), request -> {
+        RaftService traced = NodeTracingAccess.tracer(nodes).before(NodeId.of("n1"), request -> {
             passed.add(request);
             return CompletableFuture.completedFuture(new ClientResponse.Applied(1, VALUE));
         });

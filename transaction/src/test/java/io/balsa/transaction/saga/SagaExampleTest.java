@@ -2,7 +2,7 @@ package io.balsa.transaction.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;

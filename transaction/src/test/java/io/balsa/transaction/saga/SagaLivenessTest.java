@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.transaction.TransactionId;

@@ -1,6 +1,6 @@
 package io.balsa.contracts;
 
-import io.balsa.statemachine.node.TestCluster;
+import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.nio.file.Path;

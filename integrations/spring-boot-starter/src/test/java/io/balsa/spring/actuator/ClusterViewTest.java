@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.port.MemoryBudget.Use;
 import io.balsa.spring.OneNode;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
@@ -19,7 +20,7 @@ class ClusterViewTest {
         try (CoordinationNode node = OneNode.start();
                 Session session = node.openSession()) {
             AtomicBoolean isIncomplete = new AtomicBoolean(true);
-            node.memory().share(Use.MAPS).trackCopy(isIncomplete::get);
+            CoordinationNodeAccess.running(node).memory().share(Use.MAPS).trackCopy(isIncomplete::get);
             ClusterView cluster = new ClusterView(Optional.of(node), session);
             Awaitility.await().until(() -> cluster.obstacle().orElse("").contains("incomplete copy of the maps"));
 

@@ -9,6 +9,7 @@ import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.BalsaShell;
 import io.balsa.server.support.Transcript;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -34,9 +35,8 @@ class AvailableCommandsTest {
 
     @BeforeAll
     static void startOneOfThreeNodes() {
-        CoordinationNode.Builder builder = CoordinationNode.builder("n1")
-                .clusterId("available")
-                .clientService(CAP::before)
+        CoordinationNode.Builder builder = CoordinationNodeAccess.clientService(
+                        CoordinationNode.builder("n1").clusterId("available"), CAP::before)
                 .inMemory();
         for (String id : List.of("n1", "n2", "n3")) {
             builder.member(id, "127.0.0.1:" + LocalPorts.free());

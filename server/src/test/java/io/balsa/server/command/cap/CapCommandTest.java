@@ -7,6 +7,7 @@ import io.balsa.cap.CapStart;
 import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.OneNode;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
@@ -26,7 +27,8 @@ class CapCommandTest {
 
     private void start(Optional<CapOptions> options) {
         cap = new CapStart(options);
-        node = OneNode.builder().clusterId("cap").clientService(cap::before).start();
+        node = CoordinationNodeAccess.clientService(OneNode.builder().clusterId("cap"), cap::before)
+                .start();
         cap.begin(node);
         node.awaitReady(LONG);
     }
@@ -44,7 +46,8 @@ class CapCommandTest {
     @Test
     void aNodeIsNotHealthyBeforeItKeepsItsMaps() {
         cap = new CapStart(Optional.of(CapOptions.read(Map.of("cap.strategy", "ap"))));
-        node = OneNode.builder().clusterId("cap").clientService(cap::before).start();
+        node = CoordinationNodeAccess.clientService(OneNode.builder().clusterId("cap"), cap::before)
+                .start();
         node.awaitReady(LONG);
         assertThat(run("health").exitCode()).isEqualTo(ExitCode.NOT_APPLIED.code());
 

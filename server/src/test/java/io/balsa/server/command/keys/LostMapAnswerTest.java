@@ -8,6 +8,7 @@ import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.LostAnswers;
 import io.balsa.server.support.OneNode;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.util.Map;
@@ -27,7 +28,8 @@ class LostMapAnswerTest {
 
     @BeforeAll
     static void start() {
-        node = OneNode.builder().clientService(CAP::before).start();
+        node = CoordinationNodeAccess.clientService(OneNode.builder(), CAP::before)
+                .start();
         CAP.begin(node);
     }
 

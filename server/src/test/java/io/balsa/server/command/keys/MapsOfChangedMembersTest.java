@@ -8,6 +8,7 @@ import io.balsa.cap.CapStart;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
@@ -38,7 +39,8 @@ class MapsOfChangedMembersTest {
         private final CoordinationNode node;
 
         Server(CoordinationNode.Builder builder) {
-            node = builder.clusterId("joined").clientService(cap::before).start();
+            node = CoordinationNodeAccess.clientService(builder.clusterId("joined"), cap::before)
+                    .start();
             running.add(this);
             cap.begin(node);
         }

@@ -14,7 +14,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;

@@ -8,6 +8,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.OneNode;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.util.Map;
@@ -24,8 +25,8 @@ class LeaderCommandTest {
     private volatile boolean hasTransferred;
 
     @AutoClose
-    private final CoordinationNode node = OneNode.builder()
-            .clientService(service -> request -> respond(service, request))
+    private final CoordinationNode node = CoordinationNodeAccess.clientService(
+                    OneNode.builder(), service -> request -> respond(service, request))
             .start();
 
     /** Hides the status until the transfer, so that the command sees a new term after it. */

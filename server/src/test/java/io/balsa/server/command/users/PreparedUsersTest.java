@@ -11,7 +11,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
 class PreparedUsersTest {
     private static final Duration TTL = Duration.ofMinutes(5);
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.statemachine.node.AccessDryRun");
+    private final Logger logger =
+            (Logger) LoggerFactory.getLogger("io.balsa.statemachine.internal.node.permissions.AccessDryRun");
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
     private final Map<String, Session> applications = new TreeMap<>();
     private final AtomicBoolean isOver = new AtomicBoolean();

@@ -10,7 +10,7 @@ import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.HttpApiClient.Answer;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
-import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.internal.local.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.server.support.RawConnection;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ class HttpReconnectTest {
     @Test
     void aFullBudgetMakesAnEventSourceReconnect() {
         port.show(node);
-        MemoryShare watches = node.memory().share(MemoryBudget.Use.WATCHES);
+        MemoryShare watches = CoordinationNodeAccess.running(node).memory().share(MemoryBudget.Use.WATCHES);
         watches.charge(watches.limitBytes());
         String response = ask(WATCH, EVENT_SOURCE);
         assertReconnects(response);

@@ -10,6 +10,7 @@ import io.balsa.server.http.Resource;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestTimeouts;
@@ -51,7 +52,7 @@ class SmallResponsesTest {
     }
 
     private void leaveFree(long kib) {
-        MemoryShare responses = node.memory().share(MemoryBudget.Use.RESPONSES);
+        MemoryShare responses = CoordinationNodeAccess.running(node).memory().share(MemoryBudget.Use.RESPONSES);
         responses.charge(responses.limitBytes() - (kib << 10));
     }
 

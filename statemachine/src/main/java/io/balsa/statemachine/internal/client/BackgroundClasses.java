@@ -2,8 +2,8 @@ package io.balsa.statemachine.internal.client;
 
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.statemachine.internal.client.engine.BlockingCall;
-import io.balsa.statemachine.internal.client.features.PartialList;
 import io.balsa.statemachine.internal.client.features.SessionLocks;
+import io.balsa.statemachine.internal.client.reads.PartialList;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.LockWire;
 import io.balsa.statemachine.internal.client.wire.Wire;

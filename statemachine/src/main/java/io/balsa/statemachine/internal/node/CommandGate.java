@@ -16,7 +16,6 @@ import io.balsa.raft.port.StateSize;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.internal.state.FormatVersions;
-import io.balsa.statemachine.node.CoordinationNode;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,7 @@ import java.util.function.UnaryOperator;
  * All client requests of a node pass here before they reach Raft. This class rejects two kinds of commands before they reach the log: commands
  * in a format that this server or another member does not know, since they would halt that server, and commands that the heap has no capacity for.
  *
- * <p>Public for the simulator; applications use {@link CoordinationNode}. Thread-safe.
+ * <p>Thread-safe.
  */
 public final class CommandGate implements PartsService {
     private final RaftService service;

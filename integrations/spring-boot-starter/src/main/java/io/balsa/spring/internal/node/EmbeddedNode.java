@@ -16,7 +16,7 @@ import io.balsa.spring.BalsaProperties;
 import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;
 import io.balsa.statemachine.access.AuditLog;
-import io.balsa.statemachine.node.ConfiguredNodes;
+import io.balsa.statemachine.internal.assembly.ConfiguredNodes;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.tracing.NodeTracing;
 import java.io.UncheckedIOException;

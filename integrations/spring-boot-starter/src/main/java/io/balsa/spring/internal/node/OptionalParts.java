@@ -11,6 +11,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.base.logging.FallibleTask;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.transaction.groups.LeftTransactions;
 import java.util.Arrays;
@@ -124,7 +125,7 @@ final class OptionalParts {
             Map<String, String> texts = new HashMap<>();
             properties.forEach((name, value) -> texts.put(pathOf(name), value));
             CapStart cap = new CapStart(Optional.of(options(texts)), texts.keySet());
-            builder.clientService(cap::before);
+            CoordinationNodeAccess.clientService(builder, cap::before);
             return node -> {
                 try {
                     cap.begin(node, listedNodes);

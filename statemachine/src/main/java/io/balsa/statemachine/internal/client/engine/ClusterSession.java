@@ -12,6 +12,7 @@ import io.balsa.raft.internal.client.engine.Entrant;
 import io.balsa.raft.internal.client.engine.Loop;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.wire.Failures;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.operation.SessionCheck;
 import io.balsa.statemachine.internal.proto.CloseSession;

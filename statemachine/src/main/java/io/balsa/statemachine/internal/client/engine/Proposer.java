@@ -6,6 +6,7 @@ import io.balsa.raft.internal.client.engine.CommandWindow;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.ProposeCall;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.state.FormatVersions;

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.client.engine.CallQueue;
 import io.balsa.raft.internal.client.engine.CommandWindow;
 import io.balsa.statemachine.internal.client.wire.Failures;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.RequestChecks;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.session.InvalidRequestException;

@@ -7,7 +7,7 @@ import io.balsa.statemachine.internal.access.AccessRules;
 import io.balsa.statemachine.internal.access.Secrets;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.engine.Operation;
-import io.balsa.statemachine.internal.client.engine.Outcome;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.AccessChanged;
 import io.balsa.statemachine.internal.proto.AccessList;

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.internal.client.features;
 
 import io.balsa.statemachine.internal.client.engine.Operation;
-import io.balsa.statemachine.internal.client.engine.Outcome;
 import io.balsa.statemachine.internal.client.wire.Failures;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.RegisterService;
 import io.balsa.statemachine.internal.proto.Result;

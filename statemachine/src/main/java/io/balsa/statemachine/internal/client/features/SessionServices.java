@@ -4,9 +4,10 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.engine.Operation;
-import io.balsa.statemachine.internal.client.engine.Outcome;
 import io.balsa.statemachine.internal.client.parked.ServiceWatchLoop;
+import io.balsa.statemachine.internal.client.reads.ServiceParts;
 import io.balsa.statemachine.internal.client.wire.Failures;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.DeregisterService;
 import io.balsa.statemachine.internal.proto.ReportCheck;
@@ -205,7 +206,7 @@ public final class SessionServices implements Services {
 
     @Override
     public ServiceList discover(String name, ReadConsistency consistency) {
-        return engine.commands().await(list(engine, name, consistency), whatDiscover(name));
+        return engine.commands().await(list(engine, name, consistency), ServiceParts.whatDiscover(name));
     }
 
     @Override
@@ -215,11 +216,7 @@ public final class SessionServices implements Services {
 
     /** Lists the instances of a service. */
     public static CompletableFuture<ServiceList> list(Engine engine, String name, ReadConsistency consistency) {
-        return ServiceParts.list(engine, name, consistency, whatDiscover(name));
-    }
-
-    public static String whatDiscover(String name) {
-        return name.isEmpty() ? "list all services" : "list service '" + name + "'";
+        return ServiceParts.list(engine, name, consistency, ServiceParts.whatDiscover(name));
     }
 
     @Override

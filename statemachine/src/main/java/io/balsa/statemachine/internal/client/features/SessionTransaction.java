@@ -3,7 +3,7 @@ package io.balsa.statemachine.internal.client.features;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.engine.Operation;
-import io.balsa.statemachine.internal.client.engine.Outcome;
+import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.TransactionWire;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.Transact;
@@ -21,9 +21,8 @@ import java.util.concurrent.CompletableFuture;
 /** A transaction of a session: one command, and so one log entry. */
 public final class SessionTransaction implements Transaction {
     /** The name of the command in messages. */
-    public static final String WHAT = "the transaction";
-
     private final Engine engine;
+
     private final List<Condition> conditions = new ArrayList<>();
     private final List<Action> then = new ArrayList<>();
     private final List<Action> otherwise = new ArrayList<>();
@@ -106,12 +105,13 @@ public final class SessionTransaction implements Transaction {
         }
 
         Operation operation() {
-            return new Operation(WHAT, builder -> builder.setTransact(command), command.getSerializedSize());
+            return new Operation(
+                    TransactionWire.WHAT, builder -> builder.setTransact(command), command.getSerializedSize());
         }
 
         TransactionResult result(Outcome outcome) {
             if (!outcome.result().hasTransacted()) {
-                throw Wire.unexpected(WHAT, outcome.result().getOutcomeCase());
+                throw Wire.unexpected(TransactionWire.WHAT, outcome.result().getOutcomeCase());
             }
             Transacted transacted = outcome.result().getTransacted();
             boolean held = transacted.getFailedCondition() == 0;
@@ -120,7 +120,7 @@ public final class SessionTransaction implements Transaction {
                     held ? command.getThenList() : command.getOtherwiseList();
             boolean isDone = transacted.getFailedAction() == 0;
             if (isDone && transacted.getResultsCount() != actions.size()) {
-                throw Wire.unexpected(WHAT, transacted.getResultsCount() + " results");
+                throw Wire.unexpected(TransactionWire.WHAT, transacted.getResultsCount() + " results");
             }
             List<ActionResult> results = new ArrayList<>();
             for (int i = 0; i < transacted.getResultsCount(); i++) {

@@ -2,6 +2,8 @@ package io.balsa.statemachine.internal.client.features;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
+import io.balsa.statemachine.internal.client.reads.KeyPages;
+import io.balsa.statemachine.internal.client.reads.LockableReads;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.GetKey;

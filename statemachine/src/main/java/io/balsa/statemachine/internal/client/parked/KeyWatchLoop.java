@@ -2,7 +2,7 @@ package io.balsa.statemachine.internal.client.parked;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
-import io.balsa.statemachine.internal.client.features.LockableReads;
+import io.balsa.statemachine.internal.client.reads.LockableReads;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.GetKey;

@@ -2,8 +2,7 @@ package io.balsa.statemachine.internal.client.parked;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
-import io.balsa.statemachine.internal.client.features.ServiceParts;
-import io.balsa.statemachine.internal.client.features.SessionServices;
+import io.balsa.statemachine.internal.client.reads.ServiceParts;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.ServiceEvents;
@@ -99,7 +98,7 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
                         engine(),
                         name,
                         ReadConsistency.LINEARIZABLE,
-                        SessionServices.whatDiscover(name),
+                        ServiceParts.whatDiscover(name),
                         listener::listFilter),
                 list -> {
                     listener.onList(list);

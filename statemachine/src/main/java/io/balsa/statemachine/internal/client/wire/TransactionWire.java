@@ -1,7 +1,5 @@
 package io.balsa.statemachine.internal.client.wire;
 
-import io.balsa.statemachine.internal.client.engine.Outcome;
-import io.balsa.statemachine.internal.client.features.SessionTransaction;
 import io.balsa.statemachine.internal.proto.AddToCounter;
 import io.balsa.statemachine.internal.proto.CounterCondition;
 import io.balsa.statemachine.internal.proto.CounterKind;
@@ -28,6 +26,9 @@ import java.util.function.LongSupplier;
 
 /** Converts conditions and actions of transactions between the API and the protocol (state.proto). */
 public final class TransactionWire {
+    /** What messages call a transaction. */
+    public static final String WHAT = "the transaction";
+
     private TransactionWire() {}
 
     public static io.balsa.statemachine.internal.proto.Condition toProto(Condition condition) {
@@ -165,7 +166,7 @@ public final class TransactionWire {
                     deregister.id(),
                     done.getServiceDeregistered().getExisted());
         }
-        throw Wire.unexpected(SessionTransaction.WHAT, result.getResultCase() + " for " + action);
+        throw Wire.unexpected(WHAT, result.getResultCase() + " for " + action);
     }
 
     private static ActionResult.Counted counted(CounterName counter, Result done) {

@@ -48,7 +48,7 @@ spec:
     metadata:
       labels: {app: shop}
     spec:
-      # See docs/guide/spring-boot.md#graceful-shutdown.
+      # See docs/reference/spring-reference.md#graceful-shutdown.
       terminationGracePeriodSeconds: 125
       securityContext:
         runAsNonRoot: true

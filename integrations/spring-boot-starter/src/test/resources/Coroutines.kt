@@ -1,4 +1,4 @@
-// KotlinCoroutinesTest compiles and runs this file, with the recipe of docs/guide/locks.md appended.
+// KotlinCoroutinesTest compiles and runs this file, with the recipe of docs/reference/lock-reference.md appended.
 import io.balsa.lock.*
 import io.balsa.spring.BalsaLock
 import java.time.Duration

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The limits of reads and results that docs/guide/library.md states. */
+/** The limits of reads and results that docs/reference/library-reference.md states. */
 class GroupReadLimitsTest extends GroupFixture {
     /** Counts commands, and returns as many MiB as each asks for. */
     private static final class Results implements ReplicatedState {

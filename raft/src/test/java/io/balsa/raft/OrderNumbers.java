@@ -4,7 +4,8 @@ import io.balsa.raft.port.ReadConsistency;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-// The leader of docs/guide/library.md that decides in its memory. ProposeAsLeaderTest transfers its leadership.
+// The leader of docs/reference/library-reference.md that decides in its memory. ProposeAsLeaderTest transfers its
+// leadership.
 // The example begins here.
 final class OrderNumbers implements LeadershipListener {
     private final RaftGroup<LastNumber> group;

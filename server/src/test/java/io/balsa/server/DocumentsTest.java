@@ -44,7 +44,7 @@ class DocumentsTest {
         "README.md, server, EmbeddingExample",
         "docs/guide/library.md, server, Prices",
         "docs/guide/library.md, raft, Payments",
-        "docs/guide/library.md, raft, OrderNumbers",
+        "docs/reference/library-reference.md, raft, OrderNumbers",
         "docs/reference/many-groups.md, server, ManyGroupsExample",
     })
     void theExamplesAreThoseThatCompile(String document, String module, String type) {

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the manual's index is complete, and that its overviews name tests, classes and keys that exist. */
+/** Checks the manual's index and guide, and that its overviews name tests, classes and keys that exist. */
 class ManualTest {
+    private static final int MAX_GUIDE_WORDS = 12_000;
     private static final Map<String, List<Path>> SOURCES = new HashMap<>();
 
     @BeforeAll
@@ -47,6 +48,28 @@ class ManualTest {
     void eachPageIsInTheGuideTheOperationsOrTheReference() throws IOException {
         assertThat(pages().map(page -> page.split("/")[0]).distinct())
                 .containsExactlyInAnyOrder("README.md", "guide", "operations", "reference");
+    }
+
+    @Test
+    void theGuideIsShortEnoughToReadWhole() throws IOException {
+        // Words are counted as by `wc -w`, so with code and tables.
+        assertThat(pages().filter(page -> page.startsWith("guide/"))
+                        .mapToInt(page -> find("(\\S+)", page(page)).size())
+                        .sum())
+                .as("words in the guide; move details to the reference, and don't compress sentences")
+                .isLessThan(MAX_GUIDE_WORDS);
+    }
+
+    @Test
+    void eachPageOfTheGuideLeadsToTheNext() throws IOException {
+        List<String> order = find("(?m)^\\d\\. .*?]\\(guide/([^)]+)", page("README.md"));
+        assertThat(order.stream().map(page -> "guide/" + page))
+                .containsExactlyInAnyOrderElementsOf(
+                        pages().filter(page -> page.startsWith("guide/")).toList());
+        for (int i = 1; i < order.size(); i++) {
+            String previous = page("guide/" + order.get(i - 1));
+            assertThat(previous.substring(previous.lastIndexOf("\n\n"))).contains("](" + order.get(i) + ")");
+        }
     }
 
     @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The examples for fences in {@code docs/guide/locks.md}, with locks of real nodes. A holder is paused until its lock
+ * The examples for fences in the guide and the reference, with locks of real nodes. A holder is paused until its lock
  * has ended, continues, and writes without knowing of the next holder.
  */
 @Tag("slow")
@@ -189,12 +189,17 @@ class FencingExampleTest {
                 .map(line -> line.isEmpty() ? line : line.substring(indent))
                 .toList();
         assertThat(lines).isNotEmpty();
-        assertThat(Files.readAllLines(Path.of("../docs/guide/locks.md"))).containsSequence(lines);
+        assertThat(pagesOnLocks().lines()).containsSequence(lines);
+    }
+
+    private static String pagesOnLocks() throws IOException {
+        return Files.readString(Path.of("../docs/guide/locks.md"))
+                + Files.readString(Path.of("../docs/reference/lock-reference.md"));
     }
 
     @Test
     void theTablesOfTheDocumentAreThoseThatAreMade() throws IOException, SQLException {
-        String document = Files.readString(Path.of("../docs/guide/locks.md"));
+        String document = pagesOnLocks();
         String create =
                 "CREATE TABLE balsa_fence (resource_name VARCHAR(512) NOT NULL PRIMARY KEY, newest_token BIGINT NOT NULL)";
         String alter = "ALTER TABLE orders ADD fence_token BIGINT";

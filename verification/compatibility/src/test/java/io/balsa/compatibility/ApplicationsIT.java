@@ -91,10 +91,13 @@ class ApplicationsIT {
     void groupsOnChronicleQueue() throws Exception {
         Application application = plain().with(Path.of("applications/chronicle/Counter.java"), "shop/Counter.java");
         application.build(
-                "compile", bom(), dependencies(Application.fromDocument("docs/guide/embedding.md", "chronicle-queue")));
-        List<String> flags = Files.readAllLines(Application.ROOT.resolve("docs/guide/embedding.md")).stream()
-                .filter(line -> line.startsWith("--add-"))
-                .toList();
+                "compile",
+                bom(),
+                dependencies(Application.fromDocument("docs/reference/embedding-reference.md", "chronicle-queue")));
+        List<String> flags =
+                Files.readAllLines(Application.ROOT.resolve("docs/reference/embedding-reference.md")).stream()
+                        .filter(line -> line.startsWith("--add-"))
+                        .toList();
         List<Path> all = new ArrayList<>(application.libraries());
         all.add(application.classes());
         List<Path> withoutLibrary = all.stream()
@@ -238,7 +241,7 @@ class ApplicationsIT {
                         "verification/compatibility/src/test/applications/" + name,
                         Map.of("<!-- Balsa -->", Application.fromDocument("README.md", "balsa-lock")))
                 .with(Path.of("applications/frameworks/Nodes.java"), "shop/Nodes.java")
-                .withClassOf("docs/guide/embedding.md", annotation, "Locks", imports);
+                .withClassOf("docs/reference/embedding-reference.md", annotation, "Locks", imports);
     }
 
     private static void expectLocks(Ended ended, String... lines) {

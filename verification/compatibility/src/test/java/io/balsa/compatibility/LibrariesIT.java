@@ -70,7 +70,7 @@ class LibrariesIT {
 
     @Test
     void theManualStatesTheMinimumsThatAreTested() throws IOException {
-        assertThat(Files.readString(Application.ROOT.resolve("docs/guide/embedding.md")))
+        assertThat(Files.readString(Application.ROOT.resolve("docs/reference/embedding-reference.md")))
                 .contains(
                         "| Netty | 4.1 from 4.1.68, and 4.2.",
                         "| protobuf-java | 3.25, and 4 from 4.27.4 |",

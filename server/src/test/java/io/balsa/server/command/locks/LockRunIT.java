@@ -244,7 +244,7 @@ class LockRunIT {
     /** The second run stands for a host whose clock is late, and which finds the job's own lock free again. */
     @Test
     void theCronRecipeRunsAShortJobOncePerPeriod() throws IOException {
-        String line = Repository.lines("docs/guide/locks.md").stream()
+        String line = Repository.lines("docs/reference/lock-reference.md").stream()
                 .filter(each -> each.startsWith("0 * * * * "))
                 .findFirst()
                 .orElseThrow();

@@ -27,7 +27,7 @@ class KotlinCoroutinesTest {
         assumeThat(ClassUtils.isPresent(COMPILER, null))
                 .as("the profile remainder adds Kotlin's compiler")
                 .isTrue();
-        String page = Files.readString(Path.of("../../docs/guide/locks.md"));
+        String page = Files.readString(Path.of("../../docs/reference/lock-reference.md"));
         int start = page.indexOf("suspend fun");
         Path source = Files.writeString(
                 directory.resolve("Coroutines.kt"),

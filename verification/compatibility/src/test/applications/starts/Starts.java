@@ -13,7 +13,7 @@ import io.balsa.raft.internal.memory.LocalNetwork;
 import io.balsa.raft.internal.memory.LocalTransport;
 import io.balsa.raft.internal.memory.MemoryHardStateStorage;
 import io.balsa.raft.internal.memory.MemoryLogStorage;
-import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.internal.port.SystemClock;

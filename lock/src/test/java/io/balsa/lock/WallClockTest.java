@@ -87,7 +87,6 @@ class WallClockTest {
                         "io.balsa.lock..",
                         "io.balsa.statemachine.session..",
                         "io.balsa.statemachine.internal.client..",
-                        "io.balsa.raft.node..",
                         "io.balsa.raft.internal.node..")
                 .and(not(describe(
                         "only wait",

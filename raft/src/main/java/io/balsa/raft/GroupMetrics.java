@@ -2,8 +2,8 @@ package io.balsa.raft;
 
 import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.group.metrics.RaftMeters;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.node.FailureCounts;
-import io.balsa.raft.node.RaftNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;

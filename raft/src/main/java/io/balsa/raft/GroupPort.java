@@ -7,7 +7,7 @@ import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.group.reads.ConcurrentReads;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.group.workers.StateThreads;

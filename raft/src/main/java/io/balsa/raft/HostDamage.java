@@ -5,7 +5,7 @@ import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.hosts.catalog.CatalogEntry;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
-import io.balsa.raft.internal.port.DiskFullException;
+import io.balsa.raft.internal.port.storage.DiskFullException;
 import io.balsa.raft.internal.storage.directory.GroupFiles;
 import io.balsa.raft.internal.storage.directory.GroupLayout;
 import io.balsa.raft.internal.storage.directory.StoppedHost;

@@ -7,8 +7,8 @@ import io.balsa.raft.internal.client.RedeliveringListener;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.health.Activities;
 import io.balsa.raft.internal.health.Part;
+import io.balsa.raft.internal.node.leadership.RoleListener;
 import io.balsa.raft.internal.port.SystemClock;
-import io.balsa.raft.node.RoleListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +153,7 @@ final class LeaderListeners implements RoleListener {
         drain();
     }
 
-    /** See {@link io.balsa.raft.node.RaftNode#followLeadership}. */
+    /** See {@link io.balsa.raft.internal.node.RaftNode#followLeadership}. */
     void leadershipChanged(long token) {
         tokenOfNode = token;
         later(this::updateLeadership);

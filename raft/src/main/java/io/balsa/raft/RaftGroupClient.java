@@ -11,7 +11,7 @@ import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.peer.GroupLinks;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.platform.pools.RetryingExecutor;
-import io.balsa.raft.internal.port.GroupNames;
+import io.balsa.raft.internal.port.transport.GroupNames;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TlsOptions;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.internal.assembly.OpenParts;
-import io.balsa.raft.internal.port.GroupNames;
+import io.balsa.raft.internal.port.transport.GroupNames;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;

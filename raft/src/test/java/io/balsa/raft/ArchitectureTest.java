@@ -47,7 +47,7 @@ class ArchitectureTest {
     private static final String CORE = ROOT + "..core";
     private static final String PORT = ROOT + "..port";
     private static final String NODE = ROOT + "..node";
-    private static final String STORAGE = ROOT + "..storage";
+    private static final String STORAGE = ROOT + ".[storage|internal.storage]";
     private static final String TLS = ROOT + "..tls";
 
     private static final String CLIENT_API = ROOT + ".client";
@@ -157,16 +157,27 @@ class ArchitectureTest {
             ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, HEAP, SESSIONS, MEMBERS, NODE);
 
     @ArchTest
-    static final ArchRule NODE_IS_LAYERED =
-            layered(INTERNAL + ".node", ".handoff", ".gate", ".durability", ".membership", ".transfer", "");
+    static final ArchRule NODE_IS_LAYERED = layered(
+            INTERNAL + ".node",
+            ".handoff",
+            ".gate",
+            ".durability",
+            ".membership",
+            ".transfer",
+            ".requests",
+            ".leadership",
+            ".lifecycle",
+            ".commands",
+            ".reads",
+            ".snapshots",
+            ".apply",
+            ".driver",
+            ".health",
+            "");
 
+    /** The package of the API has only values, which the parts of a node use. */
     @ArchTest
-    static final ArchRule THE_PARTS_OF_A_NODE_KNOW_NO_DRIVER = noClasses()
-            .that()
-            .resideInAPackage(INTERNAL + ".node.*")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage(ROOT + ".node");
+    static final ArchRule THE_OPTIONS_OF_A_NODE_KNOW_NO_NODE = ours(ROOT + ".node", CORE, PORT, ROOT + ".node");
 
     @ArchTest
     static final ArchRule TRANSFER_KNOWS_NO_NODE = ours(TRANSFER, CORE, PORT, THREADS, HOSTED, TRANSFER);
@@ -354,7 +365,8 @@ class ArchitectureTest {
             case "tls" -> "network.tls";
             case "storage" -> "storage.encryption";
             case "adapter" -> "peers";
-            case "internal.client.engine" -> "client";
+            case "node" -> "node.options";
+            case "internal.client.engine", "internal.client.loop" -> "client";
             default -> name.replace("internal.", "");
         };
     }

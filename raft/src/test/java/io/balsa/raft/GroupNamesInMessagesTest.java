@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.internal.base.logging.CapturedLog;
-import io.balsa.raft.internal.node.Recovery;
-import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.internal.node.RaftNode;
+import io.balsa.raft.internal.node.snapshots.Recovery;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.local.CutTransport;
 import io.balsa.raft.internal.network.CapturedWarnings;
-import io.balsa.raft.internal.port.ForwardingTransport;
+import io.balsa.raft.internal.port.transport.ForwardingTransport;
 import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.port.Exclusion;
 import java.nio.file.Files;

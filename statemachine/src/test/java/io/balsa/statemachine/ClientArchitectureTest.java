@@ -82,7 +82,8 @@ class ClientArchitectureTest {
     static void nothingIsSynchronized(JavaClasses unused) throws IOException {
         for (String sources : List.of(
                 "src/main/java/io/balsa/statemachine/internal/client",
-                "../raft/src/main/java/io/balsa/raft/internal/client/engine")) {
+                "../raft/src/main/java/io/balsa/raft/internal/client/engine",
+                "../raft/src/main/java/io/balsa/raft/internal/client/loop")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 assertThat(files.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(file -> assertThat(file)
                         .content(StandardCharsets.UTF_8)

@@ -10,7 +10,7 @@ import io.balsa.bench.balsa.BalsaGroup;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.Arrays;

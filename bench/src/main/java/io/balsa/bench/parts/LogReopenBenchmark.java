@@ -2,7 +2,7 @@ package io.balsa.bench.parts;
 
 import io.balsa.bench.OwnJvmBenchmark;
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

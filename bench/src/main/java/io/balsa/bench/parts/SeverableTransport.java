@@ -2,9 +2,9 @@ package io.balsa.bench.parts;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
-import io.balsa.raft.internal.port.ForwardingTransport;
-import io.balsa.raft.internal.port.Refusal;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.ForwardingTransport;
+import io.balsa.raft.internal.port.transport.Refusal;
+import io.balsa.raft.internal.port.transport.Transport;
 
 /** A transport that can be cut off: then it silently drops all messages in both directions. */
 final class SeverableTransport extends ForwardingTransport {

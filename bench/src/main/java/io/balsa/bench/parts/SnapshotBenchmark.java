@@ -8,7 +8,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.storage.snapshot.FileSnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.CoordinationStateMachine;

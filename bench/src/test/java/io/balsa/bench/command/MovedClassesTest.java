@@ -22,10 +22,10 @@ class MovedClassesTest {
     @CsvSource({
         "raft/old/RaftNode, io.balsa.raft.old.RaftNode",
         "raft/RaftNode lock/RaftNode, io.balsa.raft.RaftNode",
-        "raft/node/RaftNode raft/old/RaftNode, io.balsa.raft.node.RaftNode",
+        "raft/internal/node/RaftNode raft/old/RaftNode, io.balsa.raft.internal.node.RaftNode",
         "raft/adapter/RaftNode raft/node/old/RaftNode raft/RaftNode, io.balsa.raft.node.old.RaftNode",
         "raft/adapter/RaftNode raft/internal/node/RaftNode, io.balsa.raft.internal.node.RaftNode",
-        "lock/RaftNode, io.balsa.raft.node.RaftNode",
+        "lock/RaftNode, io.balsa.raft.internal.node.RaftNode",
     })
     void theEarlierBuildsColumnUsesItsOwnClasses(String classes, String expected, @TempDir Path directory)
             throws IOException {
@@ -41,7 +41,7 @@ class MovedClassesTest {
         Forks forks = new Forks(options);
 
         assertThat(signatures(forks.classPath(trial.inColumn(Trial.BEFORE)))).contains(expected + " leader()");
-        assertThat(signatures(forks.classPath(trial))).contains("io.balsa.raft.node.RaftNode leader()");
+        assertThat(signatures(forks.classPath(trial))).contains("io.balsa.raft.internal.node.RaftNode leader()");
     }
 
     @Test

@@ -12,7 +12,7 @@ import io.balsa.raft.internal.network.peer.NettyTransport;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.Map;

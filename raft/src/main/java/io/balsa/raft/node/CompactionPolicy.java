@@ -30,25 +30,4 @@ public record CompactionPolicy(long maxLogBytes, long maxLogEntries, long keptEn
             throw new IllegalArgumentException("keptEntries must not be negative: " + keptEntries);
         }
     }
-
-    /** Whether a snapshot is due, by the bytes and entries that were applied since the last one, and by the size of that one. */
-    boolean isDue(long bytes, long entries, long snapshotBytes) {
-        return bytes >= intervalBytes(snapshotBytes)
-                || (entries >= maxLogEntries && (maxLogEntries != DEFAULT.maxLogEntries || bytes >= snapshotBytes));
-    }
-
-    /** After how many bytes of entries the next snapshot is due at the latest. */
-    long intervalBytes(long snapshotBytes) {
-        return maxLogBytes == DEFAULT.maxLogBytes ? Math.max(maxLogBytes, snapshotBytes) : maxLogBytes;
-    }
-
-    /** Whether the kept entries are limited in bytes too. */
-    boolean limitsKeptBytes() {
-        return keptEntries == DEFAULT.keptEntries;
-    }
-
-    /** The first index that stays in the log after a snapshot, whatever the size of the entries. */
-    long firstIndexToKeep(long snapshotIndex) {
-        return Math.max(1, snapshotIndex + 1 - keptEntries);
-    }
 }

@@ -39,17 +39,12 @@ public final class FailureCounts {
 
     /** Counts a response, unless it is a success. */
     public void count(ClientResponse response) {
-        count(response, 1);
-    }
-
-    /** Counts a response to several requests. */
-    void count(ClientResponse response, int requests) {
         if (response instanceof ClientResponse.Applied || response instanceof ClientResponse.Answer) {
             return;
         }
         String reason = REASONS.get(response.getClass());
         if (reason != null) {
-            counts.get(reason).add(requests);
+            counts.get(reason).increment();
         }
     }
 

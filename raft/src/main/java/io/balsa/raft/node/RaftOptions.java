@@ -1,12 +1,13 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.internal.core.CoreOptions;
+import io.balsa.raft.internal.node.requests.Budget;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * The options of a {@link RaftNode}. Immutable; {@link #builder()} begins with the defaults.
+ * The options of a node. Immutable; {@link #builder()} begins with the defaults.
  *
  * @param heartbeatInterval how often a leader sends a message to a follower at least; above a second, it still does so every second
  * @param electionTimeout a follower campaigns after a random time from this to twice this without a leader, or

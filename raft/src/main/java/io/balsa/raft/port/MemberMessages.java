@@ -22,7 +22,7 @@ public interface MemberMessages {
         /** The connection to a member has ended. Messages to it are dropped until the next one. */
         void disconnected(NodeId to);
 
-        /** A member runs, but slow frames may delay its messages; see {@link Transport.Receiver#onSignOfLife}. */
+        /** A member runs, but slow frames may delay its messages. */
         default void signOfLife(NodeId from) {}
     }
 

@@ -6,7 +6,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.assembly.UnprotectedNodeException;
 import io.balsa.raft.internal.network.client.SeveralClustersException;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.statemachine.session.CompactedException;
 import io.balsa.statemachine.session.InvalidRequestException;

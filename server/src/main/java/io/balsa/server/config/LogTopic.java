@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 public enum LogTopic {
     /** Elections, members and requests. */
     RAFT(
-            "io.balsa.raft.node",
             "io.balsa.raft.internal.assembly",
             "io.balsa.raft.internal.client",
             "io.balsa.raft.internal.node",

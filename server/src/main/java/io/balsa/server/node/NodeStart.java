@@ -6,7 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.NodeSecurity;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.members.SettingNames;
-import io.balsa.raft.internal.port.DiskFullException;
+import io.balsa.raft.internal.port.storage.DiskFullException;
 import io.balsa.raft.internal.storage.directory.StoppedNode;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.StorageException;

@@ -12,7 +12,7 @@ import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.assembly.OpenParts;
 import io.balsa.raft.internal.health.HostMonitor;
 import io.balsa.raft.internal.network.tls.CertificateAuthority;
-import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.tls.TlsOptions;
@@ -245,10 +245,11 @@ final class NodeTrio implements AutoCloseable {
     }
 
     void halt(int i) {
+        Object startStop = field(raft(i), "startStop");
         ReflectionSupport.invokeMethod(
-                ReflectionSupport.findMethod(RaftNode.class, "halt", Throwable.class)
+                ReflectionSupport.findMethod(startStop.getClass(), "halt", Throwable.class)
                         .orElseThrow(),
-                raft(i),
+                startStop,
                 new IOException("planted"));
     }
 

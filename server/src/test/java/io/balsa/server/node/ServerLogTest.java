@@ -82,7 +82,7 @@ class ServerLogTest {
     @Test
     void ofTopicsThatAreNotListedOnlyWarningsAreLogged() {
         set(of(Map.of(LogTopic.RAFT, Optional.empty(), LogTopic.NETWORK, Optional.of("debug"))));
-        assertThat(levelOf("io.balsa.raft.node.RaftNode")).isEqualTo(Level.INFO);
+        assertThat(levelOf("io.balsa.raft.internal.node.RaftNode")).isEqualTo(Level.INFO);
         assertThat(levelOf("io.balsa.raft.internal.network.connection.Listener"))
                 .isEqualTo(Level.DEBUG);
         assertThat(levelOf("io.balsa.discovery.Pool")).isEqualTo(Level.WARN);

@@ -81,7 +81,7 @@ class TracingIT {
             node.terminate();
         }
         assertThat(Files.readString(directory.resolve("server-classes")))
-                .contains("io.balsa.raft.node.RaftNode")
+                .contains("io.balsa.raft.internal.node.RaftNode")
                 .doesNotContain("io.opentelemetry.sdk", "io.opentelemetry.exporter");
         assertThat(Files.readString(directory.resolve("client-classes")))
                 .contains("io.balsa.raft.client.RaftClient")

@@ -8,7 +8,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.MemoryBudget;
-import io.balsa.raft.internal.port.PeerDirectory;
+import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.RandomLogs;

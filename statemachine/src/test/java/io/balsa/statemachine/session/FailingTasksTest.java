@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.client.engine.Dispatcher;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;

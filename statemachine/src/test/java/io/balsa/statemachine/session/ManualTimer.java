@@ -2,7 +2,7 @@ package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.client.engine.Dispatcher;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;

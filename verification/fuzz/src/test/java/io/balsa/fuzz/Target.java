@@ -7,7 +7,7 @@ import io.balsa.raft.internal.network.peer.HandshakeDecoder;
 import io.balsa.raft.internal.network.wire.ClientFrameDecoder;
 import io.balsa.raft.internal.network.wire.FramesDecoder;
 import io.balsa.raft.internal.network.wire.PeerMessageDecoder;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.state.sessions.GroupSessionsDecoder;
 import io.balsa.raft.internal.storage.log.DurableMarkDecoder;
 import io.balsa.raft.internal.storage.log.GroupRecordDecoder;

@@ -2,7 +2,7 @@ package io.balsa.simulation;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.hosts.catalog.Incarnation;
-import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.simulation.internal.world.World;
 import java.util.HashMap;
 import java.util.HashSet;

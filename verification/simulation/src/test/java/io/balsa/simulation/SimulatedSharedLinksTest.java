@@ -3,8 +3,8 @@ package io.balsa.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.core.RaftCore;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.List;

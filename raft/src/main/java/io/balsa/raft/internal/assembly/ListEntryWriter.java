@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.assembly;
 
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.storage.metadata.OwnListEntry;
-import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.Exclusion;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -2,8 +2,7 @@ package io.balsa.raft.internal.health;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.FallibleTask;
-import io.balsa.raft.internal.port.LinkSource;
-import io.balsa.raft.internal.port.NodeHost;
+import io.balsa.raft.internal.port.transport.LinkSource;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
@@ -31,7 +30,7 @@ import java.util.stream.Stream;
  * Watches what the groups of a host share: disk, certificate, memory, connections and services. A server or a single group is a host with one group. It runs
  * on the watchdog, and leaves whatever may block to an executor. Its cost does not grow with the number of groups. Thread-safe.
  */
-public final class HostMonitor implements NodeHost, AutoCloseable {
+public final class HostMonitor implements AutoCloseable {
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int ROUNDS_PER_SAMPLE = 5;
 

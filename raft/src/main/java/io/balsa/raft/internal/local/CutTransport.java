@@ -2,8 +2,8 @@ package io.balsa.raft.internal.local;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
-import io.balsa.raft.internal.port.ForwardingTransport;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.ForwardingTransport;
+import io.balsa.raft.internal.port.transport.Transport;
 import java.util.function.Predicate;
 
 /** Drops the messages to some servers silently, like a broken network. Thread-safe. */

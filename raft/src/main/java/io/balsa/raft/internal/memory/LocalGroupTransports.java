@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.memory;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.port.GroupNames;
-import io.balsa.raft.internal.port.GroupTransports;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.GroupNames;
+import io.balsa.raft.internal.port.transport.GroupTransports;
+import io.balsa.raft.internal.port.transport.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

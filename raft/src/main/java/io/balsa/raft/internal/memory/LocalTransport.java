@@ -3,7 +3,7 @@ package io.balsa.raft.internal.memory;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.core.Message;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.Transport;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

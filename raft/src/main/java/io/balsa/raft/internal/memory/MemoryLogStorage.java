@@ -2,7 +2,7 @@ package io.balsa.raft.internal.memory;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.core.Entries;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.log.LogChecks;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.memory;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.network.peer.GroupTransportsContract;
-import io.balsa.raft.internal.port.GroupTransports;
+import io.balsa.raft.internal.port.transport.GroupTransports;
 import java.util.Optional;
 
 class LocalGroupTransportsTest extends GroupTransportsContract {

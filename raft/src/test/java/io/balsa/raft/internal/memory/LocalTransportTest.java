@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.network.peer.RecordingReceiver;
 import io.balsa.raft.internal.network.peer.TransportContract;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.Transport;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

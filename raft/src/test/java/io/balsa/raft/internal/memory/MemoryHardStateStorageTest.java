@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.memory;
 
-import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.storage.HardStateStorage;
 import io.balsa.raft.internal.storage.metadata.HardStateStorageContract;
 
 class MemoryHardStateStorageTest extends HardStateStorageContract {

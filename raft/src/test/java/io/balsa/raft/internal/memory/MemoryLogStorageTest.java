@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.memory;
 
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.log.LogStorageContract;
 
 class MemoryLogStorageTest extends LogStorageContract {

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage;
 
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.encryption.EntryCipher;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.internal.storage.log.EncryptedLogStorage;

@@ -1,6 +1,6 @@
 package io.balsa.server.command.backups;
 
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.server.base.CommandFailure;

@@ -6,7 +6,7 @@ import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.internal.base.heap.HaltReason;
 import io.balsa.raft.internal.base.logging.FallibleTask;
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.server.base.CommandFailure;
 import io.balsa.server.base.ExitCode;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.assembly.LocalPorts;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.server.Balsa;
 import io.balsa.server.base.ExitCode;

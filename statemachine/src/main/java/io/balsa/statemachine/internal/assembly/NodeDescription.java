@@ -2,12 +2,12 @@ package io.balsa.statemachine.internal.assembly;
 
 import io.balsa.raft.internal.assembly.HeapBounds;
 import io.balsa.raft.internal.assembly.NodeSettings;
+import io.balsa.raft.internal.node.leadership.RoleListener;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.node.RoleListener;
 import io.balsa.raft.port.MemberMessages;
-import io.balsa.raft.port.Transport;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.internal.tracing.NodeTracer;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.balsa.statemachine.internal.node;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.port.PeerDirectory;
+import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.statemachine.internal.state.FormatVersions;

@@ -14,7 +14,7 @@ import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.PeerDirectory;
+import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;

@@ -8,6 +8,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.CallTrace;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;

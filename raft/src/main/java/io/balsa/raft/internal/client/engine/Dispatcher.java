@@ -7,6 +7,8 @@ import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.loop.Loop;
+import io.balsa.raft.internal.client.loop.Turns;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.NodeStatus;

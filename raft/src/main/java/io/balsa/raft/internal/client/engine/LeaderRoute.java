@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;

@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.health.HealthReport;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.internal.port.ClientRequest;

@@ -6,3 +6,5 @@
  * commands of a session in order.
  */
 package io.balsa.raft.internal.client.engine;
+
+import io.balsa.raft.internal.client.loop.Loop;

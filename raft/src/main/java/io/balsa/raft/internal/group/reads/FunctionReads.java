@@ -3,7 +3,7 @@ package io.balsa.raft.internal.group.reads;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.client.engine.BatchCalls;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.state.hosted.BatchService;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;

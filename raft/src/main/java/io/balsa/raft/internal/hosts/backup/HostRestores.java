@@ -13,7 +13,7 @@ import io.balsa.raft.internal.hosts.catalog.CatalogHost;
 import io.balsa.raft.internal.hosts.catalog.GroupCatalog;
 import io.balsa.raft.internal.hosts.catalog.GroupDefinition;
 import io.balsa.raft.internal.hosts.catalog.Restore;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.raft.internal.storage.backup.GenerationStart;
 import io.balsa.raft.internal.storage.backup.GroupBackup;

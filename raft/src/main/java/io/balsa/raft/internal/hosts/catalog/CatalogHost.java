@@ -2,8 +2,8 @@ package io.balsa.raft.internal.hosts.catalog;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.network.peer;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.port.Identification;
+import io.balsa.raft.internal.port.transport.Identification;
 
 /**
  * A server's response to a peer that has no data, and wants to bootstrap a cluster with it.

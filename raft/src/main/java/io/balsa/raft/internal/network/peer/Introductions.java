@@ -10,7 +10,7 @@ import io.balsa.raft.internal.network.wire.MalformedFrameException;
 import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.MemberCommands;
-import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.port.transport.Refusal;
 import io.balsa.raft.internal.storage.metadata.Introduction;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import java.util.List;

@@ -14,16 +14,16 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.internal.port.GroupNames;
-import io.balsa.raft.internal.port.GroupTransports;
-import io.balsa.raft.internal.port.LinkSource;
 import io.balsa.raft.internal.port.MemberCommands;
-import io.balsa.raft.internal.port.Obstacle;
-import io.balsa.raft.internal.port.PeerDirectory;
+import io.balsa.raft.internal.port.transport.GroupNames;
+import io.balsa.raft.internal.port.transport.GroupTransports;
+import io.balsa.raft.internal.port.transport.LinkSource;
+import io.balsa.raft.internal.port.transport.Obstacle;
+import io.balsa.raft.internal.port.transport.PeerDirectory;
+import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.raft.internal.storage.directory.DataDirectory;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import io.balsa.raft.port.MemberMessages;
-import io.balsa.raft.port.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -395,12 +395,12 @@ public class NettyGroupTransports implements LinkSource, GroupTransports, PeerDi
         return connections.obstacle(peer);
     }
 
-    /** See {@link io.balsa.raft.internal.port.Identification#accepted}. */
+    /** See {@link io.balsa.raft.internal.port.transport.Identification#accepted}. */
     Set<NodeId> accepted() {
         return knownPeers.accepted();
     }
 
-    /** See {@link io.balsa.raft.internal.port.Identification#giveUp}. */
+    /** See {@link io.balsa.raft.internal.port.transport.Identification#giveUp}. */
     void giveUp(NodeId peer) {
         knownPeers.giveUp(peer);
     }

@@ -14,7 +14,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.internal.peers.TransportLimits;
 import io.balsa.raft.internal.port.Backoff;
-import io.balsa.raft.internal.port.Obstacle;
+import io.balsa.raft.internal.port.transport.Obstacle;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;

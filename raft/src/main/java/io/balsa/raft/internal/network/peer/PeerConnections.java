@@ -22,8 +22,8 @@ import io.balsa.raft.internal.network.wire.ProtocolVersions;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.internal.port.Obstacle;
-import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.port.transport.Obstacle;
+import io.balsa.raft.internal.port.transport.Refusal;
 import io.balsa.raft.internal.storage.metadata.Introduction;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import io.netty.channel.Channel;
@@ -377,8 +377,8 @@ final class PeerConnections {
     }
 
     /**
-     * See {@link io.balsa.raft.internal.port.LinkSource#brokenLinks}. Of the servers that had one name, only one can
-     * run.
+     * See {@link io.balsa.raft.internal.port.transport.LinkSource#brokenLinks}. Of the servers that had one name, only
+     * one can run.
      */
     Map<NodeId, String> brokenLinks() {
         Map<NodeId, String> broken = new TreeMap<>();
@@ -436,7 +436,10 @@ final class PeerConnections {
         return moved;
     }
 
-    /** See {@link io.balsa.raft.port.Transport#tryAddress}. A connection to another address of the member stays. */
+    /**
+     * See {@link io.balsa.raft.internal.port.transport.Transport#tryAddress}. A connection to another address of the
+     * member stays.
+     */
     Optional<String> tryAddress(NodeId member, HostAndPort address) {
         addresses.putFirst(member, address);
         connectTo(member);
@@ -452,7 +455,7 @@ final class PeerConnections {
         return present.filter(there -> !there.equals(address)).map(there -> "it answers at " + there);
     }
 
-    /** See {@link io.balsa.raft.port.Transport#onNewDisks}. */
+    /** See {@link io.balsa.raft.internal.port.transport.Transport#onNewDisks}. */
     Map<NodeId, String> onNewDisks() {
         Map<NodeId, String> found = new TreeMap<>();
         for (NodeId peer : gate.connected()) {
@@ -483,7 +486,7 @@ final class PeerConnections {
                 .build();
     }
 
-    /** See {@link io.balsa.raft.port.Transport.Receiver#onSignOfLife}. */
+    /** See {@link io.balsa.raft.internal.port.transport.Transport.Receiver#onSignOfLife}. */
     void signOfLife(NodeId peer, PeerFrame.KeepAlive sign) {
         gate.signOfLife(peer);
         memberMessages.signOfLife(peer);

@@ -4,7 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.network.client.RecentStores;
 import io.balsa.raft.internal.network.proto.PeerFrame;
 import io.balsa.raft.internal.peers.NodeIdentity;
-import io.balsa.raft.internal.port.PeerDirectory;
+import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.internal.storage.metadata.KnownFormats;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.network.proto.PeerFrame;
-import io.balsa.raft.internal.port.GroupTransports;
+import io.balsa.raft.internal.port.transport.GroupTransports;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.node.durability;
 
 import io.balsa.raft.internal.platform.threads.Task;
-import io.balsa.raft.internal.port.GroupLogs;
+import io.balsa.raft.internal.port.storage.GroupLogs;
 import io.balsa.raft.port.Clock;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.node.durability;
 
 import io.balsa.raft.internal.core.HardState;
 import io.balsa.raft.internal.platform.threads.Signal;
-import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.storage.HardStateStorage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;

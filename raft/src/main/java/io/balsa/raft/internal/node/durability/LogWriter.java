@@ -6,7 +6,7 @@ import io.balsa.raft.internal.core.LogReader;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.platform.threads.Signal;
 import io.balsa.raft.internal.platform.threads.Task;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StorageException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.node.durability;
 
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.port.Clock;
 import java.util.function.LongConsumer;
 

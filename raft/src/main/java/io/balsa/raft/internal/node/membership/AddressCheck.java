@@ -4,8 +4,8 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Transport;
 import java.util.Optional;
 
 /**

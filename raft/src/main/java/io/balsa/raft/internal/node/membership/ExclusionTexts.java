@@ -2,7 +2,7 @@ package io.balsa.raft.internal.node.membership;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.MemberCommands;
-import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.port.transport.Refusal;
 import io.balsa.raft.port.Exclusion;
 import java.util.Collection;
 import java.util.stream.Collectors;

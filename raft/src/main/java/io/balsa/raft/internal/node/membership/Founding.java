@@ -2,8 +2,8 @@ package io.balsa.raft.internal.node.membership;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.port.Identification;
-import io.balsa.raft.internal.port.Obstacle;
+import io.balsa.raft.internal.port.transport.Identification;
+import io.balsa.raft.internal.port.transport.Obstacle;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;

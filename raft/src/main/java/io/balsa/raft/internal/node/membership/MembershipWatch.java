@@ -4,9 +4,9 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.members.MemberPolicy;
-import io.balsa.raft.internal.port.KnownMembers;
 import io.balsa.raft.internal.port.MemberCommands;
-import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.port.storage.KnownMembers;
+import io.balsa.raft.internal.port.transport.Refusal;
 import io.balsa.raft.port.Exclusion;
 import java.util.Collection;
 import java.util.HashSet;
@@ -239,7 +239,7 @@ public final class MembershipWatch {
         });
     }
 
-    /** See {@link io.balsa.raft.port.Transport.Receiver#onRefused}. */
+    /** See {@link io.balsa.raft.internal.port.transport.Transport.Receiver#onRefused}. */
     public void refused(NodeId peer, Refusal refusal) {
         if (refusal.kind() == Refusal.Kind.REMOVED
                 && !refusal.byStranger()
@@ -258,7 +258,7 @@ public final class MembershipWatch {
         }
     }
 
-    /** See {@link io.balsa.raft.port.Transport.Receiver#onWelcome}. */
+    /** See {@link io.balsa.raft.internal.port.transport.Transport.Receiver#onWelcome}. */
     public void welcome(NodeId peer) {
         update(() -> {
             refusals.remove(peer);

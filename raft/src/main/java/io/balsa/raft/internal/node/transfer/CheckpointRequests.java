@@ -3,7 +3,7 @@ package io.balsa.raft.internal.node.transfer;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.platform.threads.Signal;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.Checkpoints;
 import java.util.List;
 import java.util.Map;

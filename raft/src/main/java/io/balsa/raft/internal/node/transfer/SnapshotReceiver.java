@@ -6,7 +6,7 @@ import io.balsa.raft.internal.core.Input;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.platform.threads.Signal;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.Checkpoints;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StorageException;

@@ -4,7 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.core.Ready;
 import io.balsa.raft.internal.core.SnapshotDescription;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.state.hosted;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.port.Clock;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.storage.backup;
 
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.encryption.EncryptedOutput;
 import io.balsa.raft.internal.storage.snapshot.SnapshotFormat;
 import io.balsa.raft.internal.storage.store.CheckpointBackup;

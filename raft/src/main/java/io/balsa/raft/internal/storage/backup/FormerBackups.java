@@ -2,8 +2,8 @@ package io.balsa.raft.internal.storage.backup;
 
 import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.platform.files.PlatformFiles;
-import io.balsa.raft.internal.port.DamagedRecordException;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.storage.EncryptionKeys;
 import java.io.IOException;

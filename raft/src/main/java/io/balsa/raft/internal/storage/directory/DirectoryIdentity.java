@@ -4,7 +4,7 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.Lineage;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.storage.DataEncryption;
 import io.balsa.raft.storage.KeyUses;
 import java.io.IOException;

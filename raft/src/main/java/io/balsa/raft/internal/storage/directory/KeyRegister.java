@@ -3,7 +3,7 @@ package io.balsa.raft.internal.storage.directory;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.snapshot.SnapshotFiles;
 import io.balsa.raft.storage.DataEncryption;
 import io.balsa.raft.storage.EncryptionKeys;

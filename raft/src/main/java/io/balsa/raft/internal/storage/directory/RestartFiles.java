@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.directory;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.log.NeededLogFiles;
 import io.balsa.raft.internal.storage.snapshot.FileSnapshotStorage;

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.storage.directory;
 
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.LogStorage;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.sessions.GroupSessions;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.LinesFile;

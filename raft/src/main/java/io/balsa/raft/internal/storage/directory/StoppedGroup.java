@@ -5,7 +5,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.log.SharedGroupLogs;
 import io.balsa.raft.internal.storage.snapshot.FileSnapshotStorage;
 import io.balsa.raft.internal.storage.snapshot.FormerLog;

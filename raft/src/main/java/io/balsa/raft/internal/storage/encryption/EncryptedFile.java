@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.encryption;
 
-import io.balsa.raft.internal.port.NewerDataException;
-import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
 import io.balsa.raft.internal.storage.files.Crc32c;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.port.StorageException;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.files;
 
 import io.balsa.raft.internal.platform.files.PlatformFiles;
-import io.balsa.raft.internal.port.DiskFullException;
+import io.balsa.raft.internal.port.storage.DiskFullException;
 import io.balsa.raft.port.StorageException;
 import java.io.Closeable;
 import java.io.IOException;

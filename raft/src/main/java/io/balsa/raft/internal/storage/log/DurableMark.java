@@ -3,7 +3,7 @@ package io.balsa.raft.internal.storage.log;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.internal.platform.files.PlatformFiles;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.storage.files.Crc32c;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.FileClaim;

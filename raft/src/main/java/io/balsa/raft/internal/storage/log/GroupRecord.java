@@ -1,10 +1,10 @@
 package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.DamagedRecordException;
-import io.balsa.raft.internal.port.EntryBytes;
-import io.balsa.raft.internal.port.GroupNames;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.EntryBytes;
+import io.balsa.raft.internal.port.storage.NewerDataException;
+import io.balsa.raft.internal.port.transport.GroupNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.core.Entries;
-import io.balsa.raft.internal.port.DamagedRecordException;
-import io.balsa.raft.internal.port.EntryBytes;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.EntryBytes;
 import io.balsa.raft.port.StorageException;
 import java.util.List;
 

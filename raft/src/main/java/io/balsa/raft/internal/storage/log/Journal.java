@@ -2,8 +2,8 @@ package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.EntryBytes;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.EntryBytes;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.port.StorageException;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import io.balsa.raft.internal.core.Entries;
 import io.balsa.raft.internal.core.Invariant;
 
 /**
- * Checks the arguments of {@link io.balsa.raft.internal.port.LogStorage}, for all its implementations. A wrong argument
- * is a broken invariant.
+ * Checks the arguments of {@link io.balsa.raft.internal.port.storage.LogStorage}, for all its implementations. A wrong
+ * argument is a broken invariant.
  */
 public final class LogChecks {
     private LogChecks() {}

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.storage.log;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.core.Entries;
-import io.balsa.raft.internal.port.EntryBytes;
+import io.balsa.raft.internal.port.storage.EntryBytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;

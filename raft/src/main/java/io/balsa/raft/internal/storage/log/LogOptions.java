@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.internal.core.Invariant;
-import io.balsa.raft.internal.port.EntryBytes;
+import io.balsa.raft.internal.port.storage.EntryBytes;
 import io.balsa.raft.internal.storage.encryption.EntryCipher;
 
 /**

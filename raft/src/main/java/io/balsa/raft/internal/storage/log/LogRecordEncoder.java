@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.core.Entries;
-import io.balsa.raft.internal.port.EntryBytes;
+import io.balsa.raft.internal.port.storage.EntryBytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

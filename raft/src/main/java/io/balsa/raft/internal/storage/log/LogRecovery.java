@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.platform.files.PlatformFiles;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.port.StorageException;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.encryption.EntryCipher;
 import io.balsa.raft.internal.storage.files.Damage;
 import io.balsa.raft.port.StorageException;

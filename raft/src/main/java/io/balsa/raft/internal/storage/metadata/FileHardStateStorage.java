@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.metadata;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.internal.core.HardState;
-import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.storage.HardStateStorage;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.port.StorageException;

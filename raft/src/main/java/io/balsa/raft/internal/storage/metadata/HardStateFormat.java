@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.metadata;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.HardState;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.storage.files.Crc32c;
 import io.balsa.raft.port.StorageException;
 import java.nio.ByteBuffer;

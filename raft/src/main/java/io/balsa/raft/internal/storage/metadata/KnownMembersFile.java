@@ -4,7 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.platform.files.PortableNames;
-import io.balsa.raft.internal.port.KnownMembers;
+import io.balsa.raft.internal.port.storage.KnownMembers;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.FileOwners;
 import io.balsa.raft.internal.storage.files.Syncer;

@@ -2,8 +2,8 @@ package io.balsa.raft.internal.storage.snapshot;
 
 import io.balsa.raft.internal.core.Invariant;
 import io.balsa.raft.internal.core.SnapshotDescription;
-import io.balsa.raft.internal.port.DamagedRecordException;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.DataEncryption;
 import java.io.IOException;

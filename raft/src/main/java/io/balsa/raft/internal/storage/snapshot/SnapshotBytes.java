@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.storage.snapshot;
 
-import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
 import io.balsa.raft.internal.storage.encryption.EncryptedFile;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.DataEncryption;

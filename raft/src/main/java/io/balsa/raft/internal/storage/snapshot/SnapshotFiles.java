@@ -2,8 +2,8 @@ package io.balsa.raft.internal.storage.snapshot;
 
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.DamagedRecordException;
-import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
 import io.balsa.raft.internal.storage.encryption.EncryptedFile;
 import io.balsa.raft.storage.DataEncryption;
 import io.balsa.raft.storage.KeyUses;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.storage.snapshot;
 
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.encryption.EncryptedFile;
 import io.balsa.raft.internal.storage.files.Damage;
 import io.balsa.raft.internal.storage.log.SegmentedLogStorage;

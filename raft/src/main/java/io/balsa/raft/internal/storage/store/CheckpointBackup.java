@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.store;
 
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.snapshot.FormerLog;
 import io.balsa.raft.internal.storage.snapshot.SnapshotEncoder;
 import io.balsa.raft.internal.storage.snapshot.SnapshotFormat;

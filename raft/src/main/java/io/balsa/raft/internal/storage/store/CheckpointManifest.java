@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.store;
 
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
 import io.balsa.raft.internal.storage.snapshot.SnapshotChecksum;
 import io.balsa.raft.internal.storage.snapshot.SnapshotFormat;
 import java.io.ByteArrayInputStream;

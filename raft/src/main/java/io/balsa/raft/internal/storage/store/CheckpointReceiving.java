@@ -3,7 +3,7 @@ package io.balsa.raft.internal.storage.store;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.platform.files.PortableNames;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.PrivateFiles;
 import java.io.ByteArrayOutputStream;

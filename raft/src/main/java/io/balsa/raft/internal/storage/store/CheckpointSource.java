@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.storage.store;
 
 import io.balsa.raft.internal.core.SnapshotDescription;
-import io.balsa.raft.internal.port.SnapshotDamagedException;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

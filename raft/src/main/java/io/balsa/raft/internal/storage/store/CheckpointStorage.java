@@ -4,7 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.Checkpoints;
 import io.balsa.raft.internal.storage.files.DiskSpace;
 import io.balsa.raft.internal.storage.files.DurableFiles;

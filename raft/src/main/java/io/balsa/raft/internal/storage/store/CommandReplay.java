@@ -2,7 +2,7 @@ package io.balsa.raft.internal.storage.store;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.port.DiskState;
 import java.util.List;

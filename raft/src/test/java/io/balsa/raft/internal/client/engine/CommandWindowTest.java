@@ -6,6 +6,7 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.health.ApplyCost;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;

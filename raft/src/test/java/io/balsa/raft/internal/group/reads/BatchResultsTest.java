@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;

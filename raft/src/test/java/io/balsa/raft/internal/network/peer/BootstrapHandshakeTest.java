@@ -10,7 +10,7 @@ import io.balsa.raft.internal.network.proto.HelloReply;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.internal.port.Identification.Stage;
+import io.balsa.raft.internal.port.transport.Identification.Stage;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import java.io.IOException;
 import java.io.UncheckedIOException;

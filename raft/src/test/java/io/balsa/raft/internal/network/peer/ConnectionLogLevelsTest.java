@@ -17,7 +17,7 @@ import io.balsa.raft.internal.network.wire.ProtocolVersions;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.internal.port.Identification;
+import io.balsa.raft.internal.port.transport.Identification;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;

@@ -25,7 +25,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.Lineage;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.internal.port.Obstacle;
+import io.balsa.raft.internal.port.transport.Obstacle;
 import io.balsa.raft.internal.storage.metadata.Introduction;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import io.balsa.raft.internal.storage.snapshot.SnapshotStorageContract;

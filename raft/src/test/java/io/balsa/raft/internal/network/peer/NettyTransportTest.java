@@ -4,7 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.Transport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

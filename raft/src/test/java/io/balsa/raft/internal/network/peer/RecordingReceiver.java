@@ -2,8 +2,8 @@ package io.balsa.raft.internal.network.peer;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
+import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.Transport;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;

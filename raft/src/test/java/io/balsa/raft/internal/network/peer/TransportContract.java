@@ -9,7 +9,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.network.RandomFrames;
-import io.balsa.raft.port.Transport;
+import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.testrules.TestSeeds;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
 import io.balsa.raft.internal.network.proto.PeerFrame;
-import io.balsa.raft.internal.port.GroupTransports;
+import io.balsa.raft.internal.port.transport.GroupTransports;
 import io.balsa.testrules.TestSeeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -18,7 +18,7 @@ import io.balsa.raft.internal.network.proto.Hello;
 import io.balsa.raft.internal.network.proto.HelloReply;
 import io.balsa.raft.internal.network.proto.PeerFrame;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.EntryBytes;
+import io.balsa.raft.internal.port.storage.EntryBytes;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.testrules.TestSeeds;
 import java.io.ByteArrayOutputStream;

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.node.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.node.TestLog;
+import io.balsa.raft.internal.node.TestLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

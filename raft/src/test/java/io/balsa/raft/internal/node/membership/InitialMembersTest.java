@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.memory.MemoryHardStateStorage;
-import io.balsa.raft.internal.port.KnownMembers;
+import io.balsa.raft.internal.port.storage.KnownMembers;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.CapturedLog;
 import io.balsa.raft.internal.port.MemberCommands;
-import io.balsa.raft.internal.port.Refusal;
+import io.balsa.raft.internal.port.transport.Refusal;
 import io.balsa.raft.port.Exclusion;
 import java.util.ArrayList;
 import java.util.List;

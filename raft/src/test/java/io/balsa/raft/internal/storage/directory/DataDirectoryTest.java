@@ -7,7 +7,7 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.HardState;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.ChildJvm;
 import io.balsa.raft.internal.storage.Entries;
 import io.balsa.raft.internal.storage.log.LogImages;

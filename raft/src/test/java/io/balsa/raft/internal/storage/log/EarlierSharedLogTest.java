@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.EntryBytes;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.EntryBytes;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.Entries;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.nio.ByteBuffer;

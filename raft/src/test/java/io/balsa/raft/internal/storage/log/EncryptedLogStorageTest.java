@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.adapter.LogStorageKind;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.Encryptions;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.nio.file.Path;

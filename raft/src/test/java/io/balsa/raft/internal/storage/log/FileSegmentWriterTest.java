@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.io.IOException;

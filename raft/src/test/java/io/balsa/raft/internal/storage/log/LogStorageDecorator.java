@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import java.util.List;
 
 /** A log that runs an action before each write to another log. */

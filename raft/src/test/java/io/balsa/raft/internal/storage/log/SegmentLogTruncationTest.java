@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.DamagedRecordException;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.ChildJvm;
 import io.balsa.raft.internal.storage.Encryptions;
 import io.balsa.raft.internal.storage.Entries;

@@ -4,7 +4,7 @@ import static io.balsa.raft.internal.storage.Entries.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.port.StorageException;
 import io.balsa.testrules.TestSeeds;

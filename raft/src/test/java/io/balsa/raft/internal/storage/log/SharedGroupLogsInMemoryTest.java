@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.log;
 
 import io.balsa.raft.internal.memory.MemoryLogStorage;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 
 /** The log of the only group in a shared log, over a log in memory that truncates exactly where it is asked to. */
 class SharedGroupLogsInMemoryTest extends LogStorageContract {

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.storage.log;
 import static io.balsa.raft.internal.storage.Entries.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;

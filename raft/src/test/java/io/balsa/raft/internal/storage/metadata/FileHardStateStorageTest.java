@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.HardState;
-import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.storage.HardStateStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.storage.snapshot;
 
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.storage.Encryptions;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.nio.file.Path;

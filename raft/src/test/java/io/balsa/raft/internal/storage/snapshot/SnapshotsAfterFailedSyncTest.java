@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.memory.MemorySnapshotStorage;
-import io.balsa.raft.internal.port.SnapshotStorage;
-import io.balsa.raft.internal.port.SnapshotStorage.Receiving;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage.Receiving;
 import io.balsa.raft.internal.storage.KernelCache;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.testrules.TestSeeds;

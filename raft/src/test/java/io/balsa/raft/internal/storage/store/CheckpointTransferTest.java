@@ -7,7 +7,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.core.SnapshotMetadata;
-import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
 import io.balsa.raft.internal.storage.files.Syncer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -6,7 +6,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.memory.MemoryLogStorage;
 import io.balsa.raft.internal.memory.MemorySnapshotStorage;
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.port.DiskState;
 import java.nio.file.Path;

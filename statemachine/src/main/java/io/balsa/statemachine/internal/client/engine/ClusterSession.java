@@ -9,7 +9,7 @@ import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.engine.CommandWindow;
 import io.balsa.raft.internal.client.engine.DenialWarning;
 import io.balsa.raft.internal.client.engine.Entrant;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Outcome;

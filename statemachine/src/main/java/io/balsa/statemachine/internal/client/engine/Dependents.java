@@ -1,6 +1,6 @@
 package io.balsa.statemachine.internal.client.engine;
 
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -8,7 +8,7 @@ import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.engine.CommandWindow;
 import io.balsa.raft.internal.client.engine.Dispatcher;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.proto.Answer;

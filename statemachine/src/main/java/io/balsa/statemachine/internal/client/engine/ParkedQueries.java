@@ -3,7 +3,7 @@ package io.balsa.statemachine.internal.client.engine;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.port.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Durations;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.wire.Failures;

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.internal.client.engine;
 
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.SessionState;

@@ -7,7 +7,7 @@ import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.base.logging.WarningGrace;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.engine.DenialWarning;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Wire;

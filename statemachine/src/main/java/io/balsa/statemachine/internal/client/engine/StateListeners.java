@@ -3,7 +3,7 @@ package io.balsa.statemachine.internal.client.engine;
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ListenerFailures;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;

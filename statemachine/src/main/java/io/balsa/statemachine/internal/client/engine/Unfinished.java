@@ -1,7 +1,7 @@
 package io.balsa.statemachine.internal.client.engine;
 
 import io.balsa.raft.internal.base.heap.FullHeap;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

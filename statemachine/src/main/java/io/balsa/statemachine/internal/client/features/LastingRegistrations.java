@@ -1,7 +1,7 @@
 package io.balsa.statemachine.internal.client.features;
 
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.ClusterSession;

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.internal.client.features;
 
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.statemachine.internal.client.engine.ClusterSession;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.engine.OwnedServices.Span;

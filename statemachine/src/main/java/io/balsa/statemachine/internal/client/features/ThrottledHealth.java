@@ -3,7 +3,7 @@ package io.balsa.statemachine.internal.client.features;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.engine.DenialWarning;
-import io.balsa.raft.internal.client.engine.Loop;
+import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.statemachine.internal.client.engine.Dependents;
 import io.balsa.statemachine.session.ServiceHealth;
 import io.balsa.statemachine.session.ServiceInstance;

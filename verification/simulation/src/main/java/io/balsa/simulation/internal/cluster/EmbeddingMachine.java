@@ -1,7 +1,7 @@
 package io.balsa.simulation.internal.cluster;
 
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
-import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.StateMachine;
 import java.util.function.BooleanSupplier;
 

@@ -2,14 +2,14 @@ package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotDescription;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.PeerDirectory;
 import io.balsa.raft.internal.port.RaftService;
-import io.balsa.raft.internal.port.SnapshotDamagedException;
+import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
+import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.internal.state.hosted.CloseBudget;
 import io.balsa.raft.internal.state.hosted.HostedMachine;
-import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;

@@ -5,7 +5,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.core.HardState;
 import io.balsa.raft.internal.core.SnapshotDescription;
-import io.balsa.raft.internal.port.DiskFullException;
+import io.balsa.raft.internal.port.storage.DiskFullException;
 import io.balsa.raft.internal.storage.metadata.HardStateFormat;
 import io.balsa.raft.port.StorageException;
 import io.balsa.simulation.internal.world.Describe;

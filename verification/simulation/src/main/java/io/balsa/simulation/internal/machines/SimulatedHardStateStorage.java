@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.machines;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.internal.core.HardState;
-import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.storage.HardStateStorage;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;

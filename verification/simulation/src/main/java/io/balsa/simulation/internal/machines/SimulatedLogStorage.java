@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.machines;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.core.Invariant;
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

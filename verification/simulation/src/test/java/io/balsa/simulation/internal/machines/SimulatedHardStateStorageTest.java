@@ -1,6 +1,6 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.internal.port.HardStateStorage;
+import io.balsa.raft.internal.port.storage.HardStateStorage;
 import io.balsa.raft.internal.storage.metadata.HardStateStorageContract;
 import java.util.SplittableRandom;
 

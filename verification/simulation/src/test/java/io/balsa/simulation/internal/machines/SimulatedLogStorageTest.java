@@ -1,6 +1,6 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.internal.port.LogStorage;
+import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.storage.log.LogStorageContract;
 import java.util.SplittableRandom;
 

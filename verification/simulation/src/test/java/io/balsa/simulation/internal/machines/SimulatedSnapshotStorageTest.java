@@ -1,6 +1,6 @@
 package io.balsa.simulation.internal.machines;
 
-import io.balsa.raft.internal.port.SnapshotStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.storage.snapshot.SnapshotStorageContract;
 
 /** The simulated snapshot storage passes the same contract tests as the real ones. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.storage.log;
 
-import io.balsa.raft.internal.port.EntryBytes;
+import io.balsa.raft.internal.port.storage.EntryBytes;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

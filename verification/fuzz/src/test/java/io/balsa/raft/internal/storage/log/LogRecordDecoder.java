@@ -6,7 +6,7 @@ import io.balsa.fuzz.Decoder;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.network.RawInput;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

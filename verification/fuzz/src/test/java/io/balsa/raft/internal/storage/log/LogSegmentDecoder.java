@@ -4,7 +4,7 @@ import io.balsa.fuzz.Check;
 import io.balsa.fuzz.Choices;
 import io.balsa.fuzz.Decoder;
 import io.balsa.raft.core.EntryType;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.ScratchFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

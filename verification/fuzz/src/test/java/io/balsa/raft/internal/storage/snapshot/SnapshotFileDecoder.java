@@ -5,7 +5,7 @@ import io.balsa.fuzz.Choices;
 import io.balsa.fuzz.Decoder;
 import io.balsa.raft.internal.core.ConfigurationDecoder;
 import io.balsa.raft.internal.network.RawInput;
-import io.balsa.raft.internal.port.DamagedRecordException;
+import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.log.Checksums;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,0 +1,120 @@
+package io.balsa.raft.internal.node.snapshots;
+
+import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.SnapshotTarget;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/** One unpublished snapshot, which is opened in the storage on first use. The applier has it during the cut, and the {@link SnapshotWriter} afterwards. */
+final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
+    private static final long POLL_MILLIS = 10;
+
+    final SnapshotMetadata metadata;
+
+    private final SnapshotStorage storage;
+    private final Executor applier;
+    private final BooleanSupplier isUnwanted;
+
+    /** Null until it is opened. */
+    private SnapshotStorage.Writing writing;
+
+    private OutputStream output;
+
+    /** @param isUnwanted whether the node stops, or the snapshot is cancelled */
+    SnapshotAttempt(SnapshotStorage storage, SnapshotMetadata metadata, Executor applier, BooleanSupplier isUnwanted) {
+        this.storage = storage;
+        this.metadata = metadata;
+        this.applier = applier;
+        this.isUnwanted = isUnwanted;
+    }
+
+    @Override
+    public OutputStream output() {
+        OutputStream opened = open();
+        writing.deferSyncs();
+        return opened;
+    }
+
+    /** The stream for the writer, for which no command waits. */
+    OutputStream open() {
+        if (writing == null) {
+            writing = storage.write(metadata);
+            output = new FilterOutputStream(writing.output()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    requireWanted();
+                    out.write(bytes, offset, length);
+                }
+            };
+        }
+        return output;
+    }
+
+    @Override
+    public void runBetweenEntries(Action action) throws IOException {
+        CompletableFuture<Void> task = new CompletableFuture<>();
+        applier.execute(() -> {
+            // An unchecked exception halts the applier, before it serves another read.
+            try {
+                if (!task.isDone()) {
+                    action.run();
+                    task.complete(null);
+                }
+            } catch (IOException failure) {
+                task.completeExceptionally(failure);
+            }
+        });
+        try {
+            while (true) {
+                try {
+                    task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    return;
+                } catch (TimeoutException pending) {
+                    // The applier may have stopped, or wait for this snapshot to close before it installs another.
+                    requireWanted();
+                }
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the snapshot's thread was interrupted", e);
+        } finally {
+            task.cancel(false);
+        }
+    }
+
+    @Override
+    public boolean isUnwanted() {
+        return isUnwanted.getAsBoolean();
+    }
+
+    private void requireWanted() throws InterruptedIOException {
+        if (isUnwanted()) {
+            throw new InterruptedIOException("the snapshot is no longer needed");
+        }
+    }
+
+    void publish() throws IOException {
+        writing.publish();
+    }
+
+    /** Deletes the snapshot unless it was published. */
+    @Override
+    public void close() {
+        SnapshotStorage.Writing open = writing;
+        writing = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,10 +1,6 @@
 package io.balsa.cap;
 
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Every {@code cap} option. {@code docs/reference/cap.md} says what each of them means. */
 public enum CapKey {
@@ -114,11 +110,6 @@ public enum CapKey {
         };
     }
 
-    /** The path, then the aliases. */
-    Stream<String> spellings() {
-        return Stream.concat(Stream.of(path), aliases().stream());
-    }
-
     /** What kind of value it takes, in words. */
     public String type() {
         return type;
@@ -132,33 +123,5 @@ public enum CapKey {
     /** Whether the keys below this one are free: prefixes of names. */
     public boolean isMapping() {
         return this == SERVICES || this == MAPS;
-    }
-
-    /** The option with a key, also one below a mapping. */
-    static Optional<CapKey> at(String path) {
-        return Arrays.stream(values())
-                .filter(key -> key.isMapping()
-                        ? path.startsWith(key.path + ".")
-                        : key.spellings().anyMatch(path::equals))
-                .findFirst();
-    }
-
-    /** The keys that may stand where an unknown one stands. */
-    static String knownBeside(String unknown) {
-        String section = unknown;
-        do {
-            section = section.substring(0, Math.max(0, section.lastIndexOf('.')));
-            String prefix = section.isEmpty() ? "" : section + ".";
-            String known = Arrays.stream(values())
-                    .flatMap(CapKey::spellings)
-                    .filter(path -> path.startsWith(prefix))
-                    .map(path -> path.substring(prefix.length()).split("\\.", 2)[0])
-                    .distinct()
-                    .collect(Collectors.joining(", "));
-            if (!known.isEmpty()) {
-                return section.isEmpty() ? known : section + " has " + known;
-            }
-        } while (!section.isEmpty());
-        return "";
     }
 }

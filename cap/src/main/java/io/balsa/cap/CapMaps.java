@@ -2,7 +2,11 @@ package io.balsa.cap;
 
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MergeStrategy;
+import io.balsa.cap.internal.gossip.ClusterMembers;
+import io.balsa.cap.internal.gossip.EventualMapsAccess;
+import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.gossip.MemberGossip;
+import io.balsa.cap.internal.options.StrategyChecks;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;
@@ -32,13 +36,13 @@ public final class CapMaps {
      * @throws IllegalStateException if the library for the compression is missing, or the node keeps such maps already
      */
     public static EventualMaps of(CoordinationNode node, CapOptions options) {
-        EventualMaps maps = new EventualMaps(
+        GossipDriver driver = new GossipDriver(
                 new MemberGossip(node.memberMessages(), "maps"),
                 new ClusterMembers(node),
                 options.synchronization().compression(),
                 CoordinationNodeAccess.running(node).memory());
-        node.services().register(FallibleTask.PREFIX + "maps", (FallibleTask) maps.node()::failure);
-        return maps;
+        node.services().register(FallibleTask.PREFIX + "maps", (FallibleTask) driver::failure);
+        return EventualMapsAccess.over(driver);
     }
 
     /**
@@ -51,7 +55,7 @@ public final class CapMaps {
      */
     public static <V> EventualMap<V> open(
             EventualMaps maps, CapOptions options, String name, EventualMapOptions<V> usual) {
-        requireAvailable(options, name);
+        StrategyChecks.requireAvailable(options, name);
         boolean isForMaps = options.strategy() == CapStrategy.AP;
         return maps.open(
                 name,
@@ -64,19 +68,5 @@ public final class CapMaps {
                         options.recovery().merge() == MergeStrategy.VERSION_VECTOR
                                 ? usual.conflicts()
                                 : Optional.empty()));
-    }
-
-    /**
-     * Checks that each part of a cluster may write a map.
-     *
-     * @throws IllegalArgumentException if it has another strategy than {@code ap}
-     */
-    static void requireAvailable(CapOptions options, String name) {
-        CapStrategy strategy = options.rules().strategyOf(ResourceKind.MAP, name);
-        if (strategy != CapStrategy.AP) {
-            throw new IllegalArgumentException("the map '" + name + "' has the strategy " + CapValues.nameOf(strategy)
-                    + ", and maps can only be ap; keep its values in the key-values (balsa kv, or those of a session), or set "
-                    + CapKey.MAPS.path() + "." + name + " to ap in the configuration of all nodes");
-        }
     }
 }

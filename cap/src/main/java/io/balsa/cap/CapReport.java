@@ -1,5 +1,6 @@
 package io.balsa.cap;
 
+import io.balsa.cap.internal.options.CapValues;
 import io.balsa.raft.port.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.balsa.cap;
 
 import io.balsa.cap.availability.DegradationStrategy;
 import io.balsa.cap.internal.availability.DegradableReads;
+import io.balsa.cap.internal.manager.Refusals;
+import io.balsa.cap.internal.session.GuardedCalls;
+import io.balsa.cap.internal.session.LeveledKeyValues;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;

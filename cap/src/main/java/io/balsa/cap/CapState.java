@@ -2,6 +2,7 @@ package io.balsa.cap;
 
 import io.balsa.cap.detection.PeerState;
 import io.balsa.cap.gossip.Copies;
+import io.balsa.cap.internal.manager.Refusals;
 import io.balsa.raft.core.NodeId;
 import java.util.Collections;
 import java.util.Map;
@@ -79,15 +80,7 @@ public record CapState(
                     + " nodes are no majority; ask a node that reaches most of the others"
                     + (isWrite ? "" : ", or read with the level eventual (balsa kv get --consistency local)"));
         }
-        return isWrite ? refusalOfWrites() : Optional.empty();
-    }
-
-    /** Why this part of the cluster takes no writes, not even those that need no quorum; empty if it does. */
-    Optional<String> refusalOfWrites() {
-        return reachable().size() < minAvailableNodes
-                ? Optional.of("node " + node + " reaches too few nodes, and takes no writes until it reaches "
-                        + (minAvailableNodes - reachable().size()) + " more (cap.availability.min_available_nodes)")
-                : Optional.empty();
+        return isWrite ? Refusals.ofWrites(this) : Optional.empty();
     }
 
     private static String names(Set<NodeId> nodes) {

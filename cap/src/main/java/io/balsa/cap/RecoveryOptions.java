@@ -1,6 +1,7 @@
 package io.balsa.cap;
 
 import io.balsa.cap.gossip.core.MergeStrategy;
+import io.balsa.cap.internal.options.CapOptionBounds;
 import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;
@@ -13,9 +14,6 @@ import java.util.Objects;
  * @param timeout an attempt that takes longer ends, and another begins; 100 ms to 1 hour
  */
 public record RecoveryOptions(boolean isAutomatic, RecoveryStrategy strategy, MergeStrategy merge, Duration timeout) {
-    static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
-    static final Duration MAX_TIMEOUT = Duration.ofHours(1);
-
     /** By itself, with the exchange of data, last write wins, 1 minute for an attempt. */
     public static final RecoveryOptions DEFAULT =
             new RecoveryOptions(true, RecoveryStrategy.DATA_SYNC, MergeStrategy.LAST_WRITE_WINS, Duration.ofMinutes(1));
@@ -28,6 +26,10 @@ public record RecoveryOptions(boolean isAutomatic, RecoveryStrategy strategy, Me
     public RecoveryOptions {
         Objects.requireNonNull(strategy, "strategy");
         Objects.requireNonNull(merge, "merge");
-        Durations.requireBetween(MIN_TIMEOUT, MAX_TIMEOUT, "the recovery timeout", timeout);
+        Durations.requireBetween(
+                CapOptionBounds.MIN_RECOVERY_TIMEOUT,
+                CapOptionBounds.MAX_RECOVERY_TIMEOUT,
+                "the recovery timeout",
+                timeout);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.cap;
 
+import io.balsa.cap.internal.options.StrategyChecks;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
@@ -13,10 +14,6 @@ import java.util.Objects;
  * @param maps strategies by the prefix of a map's name
  */
 public record StrategyRules(CapStrategy otherwise, Map<String, CapStrategy> services, Map<String, CapStrategy> maps) {
-    static final String WHY_NOT_AVAILABLE =
-            "a lock can't be available in every part of a cluster, since two parts would each give it"
-                    + " to a holder of their own; leave the strategy out, or use cp";
-
     public StrategyRules {
         Objects.requireNonNull(otherwise, "otherwise");
         services = Map.copyOf(services);
@@ -40,14 +37,9 @@ public record StrategyRules(CapStrategy otherwise, Map<String, CapStrategy> serv
     public CapStrategy strategyOf(ResourceKind kind, String name, CapStrategy asked) {
         if (kind == ResourceKind.LOCK && asked == CapStrategy.AP) {
             throw new IllegalArgumentException(
-                    kind.name().toLowerCase(Locale.ROOT) + " '" + name + "': " + WHY_NOT_AVAILABLE);
+                    kind.name().toLowerCase(Locale.ROOT) + " '" + name + "': " + StrategyChecks.WHY_NOT_AVAILABLE);
         }
         return Objects.requireNonNull(asked, "asked");
-    }
-
-    /** Whether services or maps can have a strategy. */
-    boolean uses(ResourceKind kind, CapStrategy strategy) {
-        return otherwise == strategy || (kind == ResourceKind.MAP ? maps : services).containsValue(strategy);
     }
 
     private CapStrategy longest(Map<String, CapStrategy> rules, String name) {

@@ -2,6 +2,7 @@ package io.balsa.cap;
 
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.core.Synchronization;
+import io.balsa.cap.internal.options.CapOptionBounds;
 import io.balsa.raft.internal.client.Durations;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,10 +17,6 @@ import java.util.Objects;
  */
 public record SynchronizationOptions(
         Synchronization strategy, Duration interval, int batchSize, Compression compression) {
-    static final Duration MIN_INTERVAL = Duration.ofMillis(10);
-    static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
-    static final int MAX_BATCH_SIZE = 100_000;
-
     /** Changes at once, compared each second, up to 1000 keys in a message, not compressed. */
     public static final SynchronizationOptions DEFAULT =
             new SynchronizationOptions(Synchronization.DELTA, Duration.ofSeconds(1), 1_000, Compression.NONE);
@@ -32,9 +29,14 @@ public record SynchronizationOptions(
     public SynchronizationOptions {
         Objects.requireNonNull(strategy, "strategy");
         Objects.requireNonNull(compression, "compression");
-        Durations.requireBetween(MIN_INTERVAL, MAX_INTERVAL, "the interval", interval);
-        if (batchSize < 1 || batchSize > MAX_BATCH_SIZE) {
-            throw new IllegalArgumentException("the batch size is from 1 to " + MAX_BATCH_SIZE + ", not " + batchSize);
+        Durations.requireBetween(
+                CapOptionBounds.MIN_SYNCHRONIZATION_INTERVAL,
+                CapOptionBounds.MAX_SYNCHRONIZATION_INTERVAL,
+                "the interval",
+                interval);
+        if (batchSize < 1 || batchSize > CapOptionBounds.MAX_BATCH_SIZE) {
+            throw new IllegalArgumentException(
+                    "the batch size is from 1 to " + CapOptionBounds.MAX_BATCH_SIZE + ", not " + batchSize);
         }
     }
 }

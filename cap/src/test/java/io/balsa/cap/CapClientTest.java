@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cap.internal.client.CapRequester;
+import io.balsa.cap.internal.gossip.ClusterMembers;
+import io.balsa.cap.internal.protocol.CapRequests;
+import io.balsa.cap.internal.service.CapService;
+import io.balsa.cap.internal.service.ServedData;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
@@ -55,14 +60,14 @@ class CapClientTest {
             request -> CompletableFuture.completedFuture(new ClientResponse.Unavailable("n9: connection refused"));
 
     private final LocalCluster cluster = LocalCluster.start(3);
-    private final Map<String, CapData> data = new HashMap<>();
+    private final Map<String, ServedData> data = new HashMap<>();
     private final Map<String, CapService> services = new HashMap<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @BeforeEach
     void start() {
         for (String id : cluster.ids()) {
-            data.put(id, CapData.open(cluster.node(id), OPTIONS).orElseThrow());
+            data.put(id, ServedData.open(cluster.node(id), OPTIONS).orElseThrow());
             CapService service = new CapService(WITHOUT_CAP, OPTIONS, SystemClock.INSTANCE);
             service.serve(data.get(id));
             services.put(id, service);
@@ -74,12 +79,12 @@ class CapClientTest {
         for (AutoCloseable closeable : opened) {
             closeable.close();
         }
-        data.values().forEach(CapData::close);
+        data.values().forEach(ServedData::close);
         cluster.close();
     }
 
     private static CapClient client(RaftService... nodes) {
-        return new CapClient(List.of(nodes), LONG, () -> {});
+        return new CapClient(new CapRequester(List.of(nodes), LONG, () -> {}));
     }
 
     private static List<String> texts(List<byte[]> values) {
@@ -176,7 +181,7 @@ class CapClientTest {
         assertThat(client.strategiesOf("").join()).isEqualTo(new CapClient.ServiceStrategies(true, true));
         assertThat(client(DOWN, WITHOUT_CAP).strategiesOf("cache-a").join())
                 .isEqualTo(new CapClient.ServiceStrategies(false, true));
-        CapClient hasty = new CapClient(List.of(DOWN), Duration.ofMillis(1), () -> {});
+        CapClient hasty = new CapClient(new CapRequester(List.of(DOWN), Duration.ofMillis(1), () -> {}));
         assertThatThrownBy(() -> hasty.strategiesOf("cache-a").join()).hasMessageContaining("connection refused");
     }
 
@@ -220,12 +225,12 @@ class CapClientTest {
             data.put(
                     id,
                     id.equals("n1")
-                            ? new CapData(
+                            ? new ServedData(
                                     new Alone(node.id()),
                                     new ClusterMembers(node),
                                     quorum,
                                     CoordinationNodeAccess.running(node).memory())
-                            : CapData.open(node, quorum).orElseThrow());
+                            : ServedData.open(node, quorum).orElseThrow());
             nodes.add(new CapService(WITHOUT_CAP, quorum, SystemClock.INSTANCE));
             nodes.get(nodes.size() - 1).serve(data.get(id));
         }

@@ -3,7 +3,6 @@ package io.balsa.cap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.internal.gossip.MemoryNetwork;
@@ -39,7 +38,7 @@ class CapDiscoveryTest {
                 .rules();
         try (LocalCluster cluster = LocalCluster.start(1);
                 Session session = cluster.node("n1").openSession();
-                EventualMaps maps = new EventualMaps(new MemoryNetwork().of(NODE), List.of(NODE), Compression.NONE)) {
+                EventualMaps maps = new MemoryNetwork().startMaps(NODE, List.of(NODE))) {
             MapRegistry registry =
                     new MapRegistry(maps, RegistryOptions.DEFAULT, MapOptions.DEFAULT, GossipLimits.DEFAULT);
             try (CapDiscovery discovery = new CapDiscovery(

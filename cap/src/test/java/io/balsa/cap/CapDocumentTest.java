@@ -36,25 +36,25 @@ class CapDocumentTest {
             "no partition",
             List.of(
                     "CapSessionTest.aNodeThatIsCutOffRefusesAtOnceAnswersOldValuesAndCatchesUp",
-                    "gossip.core.MapReplicaRandomTest.allNodesComeToTheSameAndLoseNothing",
-                    "CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
+                    "internal.gossip.core.MapReplicaRandomTest.allNodesComeToTheSameAndLoseNothing",
+                    "internal.manager.CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
             "on the majority side",
             List.of(
-                    "CapManagerTest.theMajorityDegradesOnlyWhereEachNodeIsWatched",
-                    "CapManagerTest.withApEachPartGoesOnIfItHasEnoughNodes",
-                    "CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
+                    "internal.manager.CapManagerTest.theMajorityDegradesOnlyWhereEachNodeIsWatched",
+                    "internal.manager.CapManagerTest.withApEachPartGoesOnIfItHasEnoughNodes",
+                    "internal.manager.CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
             "on the minority side",
             List.of(
-                    "CapManagerTest.withCpAMinorityRefusesWhatIsStrongAndAnswersWhatMayBeOld",
-                    "CapManagerTest.withApEachPartGoesOnIfItHasEnoughNodes",
-                    "CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
+                    "internal.manager.CapManagerTest.withCpAMinorityRefusesWhatIsStrongAndAnswersWhatMayBeOld",
+                    "internal.manager.CapManagerTest.withApEachPartGoesOnIfItHasEnoughNodes",
+                    "internal.manager.CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
             "after the partition heals",
             List.of(
                     "CapSessionTest.aNodeThatIsCutOffRefusesAtOnceAnswersOldValuesAndCatchesUp",
                     "CapSessionTest.aRecoveryWaitsForTheMaps",
-                    "CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
+                    "internal.manager.CapManagerTest.withCaAllNodesRefuseFromThePartitionToTheHeal"),
             "above the rate limit",
-            List.of("CapServiceTest.theRateIsLimitedForEachClientButNotForUpkeep"),
+            List.of("internal.service.CapServiceTest.theRateIsLimitedForEachClientButNotForUpkeep"),
             "too many requests fail or are slow",
             List.of("CapSessionTest.aDegradedNodeReadsAsTheStrategySaysUnlessTheCallerNamesALevel"));
 

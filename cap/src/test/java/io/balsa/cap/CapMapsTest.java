@@ -45,7 +45,7 @@ class CapMapsTest {
     void onlyAvailableMapsAreOpened() {
         CapOptions options = CapOptions.read(Map.of("cap.maps.load-", "ap"));
         EventualMapOptions<String> usual = EventualMapOptions.of(ValueFormat.text());
-        try (EventualMaps maps = new EventualMaps(new MemoryNetwork().of(NODE), List.of(NODE), Compression.NONE)) {
+        try (EventualMaps maps = new MemoryNetwork().startMaps(NODE, List.of(NODE))) {
             EventualMap<String> load = CapMaps.open(maps, options, "load-n1", usual);
             load.put("cpu", "7").join();
 
@@ -61,8 +61,7 @@ class CapMapsTest {
     void inAnAvailableClusterTheOptionsSayHowManyNodesAnswer() {
         CapOptions options = CapOptions.read(Map.of("cap.strategy", "ap", "cap.consistency.write_consistency", "all"));
         NodeId absent = NodeId.of("n2");
-        try (EventualMaps maps =
-                new EventualMaps(new MemoryNetwork().of(NODE), List.of(NODE, absent), Compression.NONE)) {
+        try (EventualMaps maps = new MemoryNetwork().startMaps(NODE, List.of(NODE, absent))) {
             EventualMap<String> map = CapMaps.open(maps, options, "m", EventualMapOptions.of(ValueFormat.text()));
 
             assertThatThrownBy(() -> map.put("key", "value").join())

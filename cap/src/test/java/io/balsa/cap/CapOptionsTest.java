@@ -17,9 +17,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class CapOptionsTest {
+public class CapOptionsTest {
     /** Options by their keys and values, one after the other. */
-    static CapOptions read(String... keysAndValues) {
+    public static CapOptions read(String... keysAndValues) {
         Map<String, String> texts = new HashMap<>();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             texts.put(keysAndValues[i], keysAndValues[i + 1]);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.internal.gossip.MemoryNetwork;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
@@ -77,8 +76,8 @@ class CapSessionTest {
         }
         // A node that started before the others may not have reached them yet.
         await().atMost(LONG).until(() -> managers.values().stream()
-                .allMatch(manager ->
-                        manager.watchesAll() && manager.state().unreachable().isEmpty()));
+                .allMatch(manager -> manager.driver().watchesAll()
+                        && manager.state().unreachable().isEmpty()));
     }
 
     @AfterEach
@@ -196,7 +195,7 @@ class CapSessionTest {
         Map<String, EventualMap<String>> flags = new HashMap<>();
         List<NodeId> members = cluster.ids().stream().map(NodeId::of).toList();
         for (NodeId member : members) {
-            EventualMaps opened = new EventualMaps(network.of(member), members, Compression.NONE);
+            EventualMaps opened = network.startMaps(member, members);
             maps.put(member, opened);
             flags.put(member.value(), opened.open("flags", EventualMapOptions.of(ValueFormat.text())));
         }

@@ -30,7 +30,7 @@ class JavadocTypesTest {
     /** They can't leave a package of the API, and their tag says why. */
     private static final Set<String> HIDDEN = Set.of(
             "io.balsa.cap.gossip.GossipNode",
-            "io.balsa.cap.gossip.core.MapReplica",
+            "io.balsa.cap.internal.gossip.core.MapReplica",
             "io.balsa.raft.LocalGroup",
             "io.balsa.raft.client.CallTracing",
             "io.balsa.raft.port.Clock",

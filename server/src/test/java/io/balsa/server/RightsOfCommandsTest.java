@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapManager;
 import io.balsa.cap.CapOptions;
-import io.balsa.cap.CapService;
 import io.balsa.cap.EmbeddedCapNode;
+import io.balsa.cap.internal.service.CapService;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.server.base.ExitCode;

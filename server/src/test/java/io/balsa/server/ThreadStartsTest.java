@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ThreadStartsTest {
     /** They start their thread with their node or client, whose start then fails. */
     private static final Set<String> AT_THE_START =
-            Set.of("AuditLog", "GossipNode", "OwnClient", "ProcessHold", "Watchdog");
+            Set.of("AuditLog", "GossipDriver", "OwnClient", "ProcessHold", "Watchdog");
 
     /** A failed start is retried, or a thread that exists does the work. */
     private static final Set<String> RETRIED = Set.of(

@@ -1,6 +1,8 @@
 package io.balsa.bench.cap;
 
 import io.balsa.cap.gossip.Compression;
+import io.balsa.cap.internal.gossip.EventualMapsAccess;
+import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.raft.core.NodeId;
@@ -53,7 +55,7 @@ final class CapNodes implements AutoCloseable {
             CuttableGossip gossip =
                     new CuttableGossip(new MemberGossip(node.memberMessages(), "bench"), started.sentBytes);
             started.connections.add(gossip);
-            started.maps.add(new EventualMaps(gossip, ids, Compression.NONE));
+            started.maps.add(EventualMapsAccess.over(new GossipDriver(gossip, ids, Compression.NONE)));
         }
         await(() -> started.connections.stream()
                 .allMatch(gossip -> gossip.connected().size() == count - 1));

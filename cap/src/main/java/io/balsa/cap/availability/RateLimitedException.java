@@ -11,15 +11,9 @@ public final class RateLimitedException extends NotAppliedException {
     private final Duration retryAfter;
 
     /** @param admission a refusal */
-    public RateLimitedException(Admission admission) {
-        super(message(admission));
+    RateLimitedException(Admission admission) {
+        super(admission.rejection());
         retryAfter = Duration.ofNanos(admission.waitNanos());
-    }
-
-    /** What a client is told of a refusal. */
-    public static String message(Admission admission) {
-        return "RateLimited: too many requests; come back in " + admission.waitMillis()
-                + " ms, or raise cap.availability.rate_limit";
     }
 
     /** How long to wait before the same is tried again. */

@@ -1,7 +1,7 @@
 package io.balsa.cap.map;
 
 import io.balsa.cap.gossip.Copies;
-import io.balsa.cap.gossip.GossipNode;
+import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.gossip.GossipMap;
 import io.balsa.statemachine.session.Registration;
 import java.util.ArrayList;
@@ -31,10 +31,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class EventualMap<V> {
     private final GossipMap map;
-    private final GossipNode node;
+    private final GossipDriver node;
     private final EventualMapOptions<V> options;
 
-    EventualMap(GossipMap map, GossipNode node, EventualMapOptions<V> options) {
+    EventualMap(GossipMap map, GossipDriver node, EventualMapOptions<V> options) {
         this.map = map;
         this.node = node;
         this.options = options;

@@ -3,11 +3,11 @@ package io.balsa.cap.map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.Synchronization;
+import io.balsa.cap.internal.gossip.GossipNodeAccess;
 import io.balsa.cap.internal.gossip.MapRecovery;
 import io.balsa.cap.internal.gossip.MemoryNetwork;
 import io.balsa.raft.client.NotAppliedException;
@@ -59,7 +59,7 @@ class EventualMapTest {
 
     private EventualMap<String> start(int number, EventualMapOptions<String> options) {
         NodeId node = NODES.get(number - 1);
-        EventualMaps maps = new EventualMaps(network.of(node), NODES, Compression.NONE);
+        EventualMaps maps = network.startMaps(node, NODES);
         running.put(node, maps);
         return maps.open("flags", options);
     }
@@ -74,7 +74,7 @@ class EventualMapTest {
     /** Returns when the nodes have compared what they have, as they do at the beginning. The next time is after the interval. */
     private void compareAll(List<EventualMap<String>> maps) {
         List<MapRecovery> comparisons = running.values().stream()
-                .map(one -> new MapRecovery(one.node()))
+                .map(one -> new MapRecovery(GossipNodeAccess.driverOf(one.node())))
                 .toList();
         comparisons.forEach(comparison -> comparison.begin(true));
         await().until(() -> comparisons.stream().allMatch(comparison -> comparison.isDone(Set.of())));
@@ -282,7 +282,8 @@ class EventualMapTest {
         List<EventualMap<String>> maps = startAll(OPTIONS);
         network.isolate(NODES.get(2));
         maps.get(0).put("a", "1").join();
-        MapRecovery recovery = new MapRecovery(running.get(NODES.get(0)).node());
+        MapRecovery recovery = new MapRecovery(
+                GossipNodeAccess.driverOf(running.get(NODES.get(0)).node()));
         recovery.begin(false);
         await().until(() -> recovery.isDone(Set.of(NODES.get(2))));
         assertThat(maps.get(1).local("a")).contains("1");

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.Copies;
+import io.balsa.cap.internal.gossip.EventualMapsAccess;
+import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.Message;
@@ -44,10 +46,10 @@ class MemberGossipTest {
     }
 
     private static EventualMaps maps(NettyTransport transport) {
-        return new EventualMaps(
+        return EventualMapsAccess.over(new GossipDriver(
                 new MemberGossip(transport.memberMessages(), "maps"),
                 List.of(A, B),
-                new Compression(Compression.Algorithm.LZ4, 0));
+                new Compression(Compression.Algorithm.LZ4, 0)));
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.balsa.cap.CapSession;
 import io.balsa.cap.EmbeddedCapNode;
 import io.balsa.cap.NoQuorumException;
 import io.balsa.cap.gossip.Compression;
+import io.balsa.cap.internal.gossip.EventualMapsAccess;
+import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.gossip.MemberGossip;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
@@ -118,8 +120,8 @@ public final class PartitionNode {
         }
         CapOptions options = CapOptions.read(OPTIONS);
         CoordinationNode node = builder.start();
-        EventualMaps maps =
-                new EventualMaps(new MemberGossip(node.memberMessages(), "maps"), members, Compression.NONE);
+        EventualMaps maps = EventualMapsAccess.over(
+                new GossipDriver(new MemberGossip(node.memberMessages(), "maps"), members, Compression.NONE));
         EventualMap<String> visits = CapMaps.open(maps, options, "visits", EventualMapOptions.of(ValueFormat.text()));
         node.awaitReady(START_TIMEOUT);
         CapManager manager = EmbeddedCapNode.watch(node, options, Optional.of(maps.node()));

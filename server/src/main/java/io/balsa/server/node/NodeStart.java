@@ -1,6 +1,6 @@
 package io.balsa.server.node;
 
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.NodeSecurity;

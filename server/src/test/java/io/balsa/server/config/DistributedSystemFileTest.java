@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.cap.CapKey;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.ServiceClients;
 import io.balsa.raft.core.NodeId;

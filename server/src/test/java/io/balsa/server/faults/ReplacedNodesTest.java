@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapClient;
 import io.balsa.cap.CapOptions;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.network.client.ClientCluster;

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;

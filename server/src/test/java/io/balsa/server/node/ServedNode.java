@@ -1,6 +1,6 @@
 package io.balsa.server.node;
 
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.server.config.ServerConfig;

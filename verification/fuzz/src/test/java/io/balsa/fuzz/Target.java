@@ -1,7 +1,7 @@
 package io.balsa.fuzz;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.cap.CapMessageDecoder;
+import io.balsa.cap.internal.service.CapMessageDecoder;
 import io.balsa.raft.internal.core.ConfigurationDecoder;
 import io.balsa.raft.internal.network.peer.HandshakeDecoder;
 import io.balsa.raft.internal.network.wire.ClientFrameDecoder;

@@ -10,15 +10,6 @@ public record HybridTime(long millis, long count) implements Comparable<HybridTi
     /** Before all others. */
     public static final HybridTime ZERO = new HybridTime(0, 0);
 
-    /** The time of the next write. */
-    HybridTime next(long wallMillis) {
-        return wallMillis > millis ? new HybridTime(wallMillis, 0) : new HybridTime(millis, count + 1);
-    }
-
-    HybridTime latest(HybridTime other) {
-        return compareTo(other) >= 0 ? this : other;
-    }
-
     @Override
     public int compareTo(HybridTime other) {
         int byMillis = Long.compare(millis, other.millis);

@@ -9,9 +9,6 @@ import java.util.Objects;
  * @param run grows with each start of the node
  */
 public record Replica(NodeId node, long run) implements Comparable<Replica> {
-    /** A run of a node that is no member any more. Real runs have numbers of a clock. */
-    static final long AFTER_THE_END = Long.MAX_VALUE / 2;
-
     public Replica {
         Objects.requireNonNull(node, "node");
     }

@@ -1,5 +1,9 @@
 package io.balsa.cap.gossip.core;
 
+import static io.balsa.cap.internal.gossip.core.VersionVectorAccess.ALL;
+
+import io.balsa.cap.internal.gossip.core.DepartedRuns;
+import io.balsa.cap.internal.gossip.core.VersionVectorAccess;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,18 +18,19 @@ import java.util.function.Predicate;
 /**
  * For each replica, up to which number its writes are meant. Immutable.
  *
- * <p>A replica that has ended writes nothing more. When all members have all of its writes, its entry becomes {@link #ALL}, which stands for
- * the earlier runs of its node, too. So a vector does not grow with each restart of a node. The entries of nodes that have left the
- * cluster are kept apart, so that writes and comparisons do not visit them.
+ * <p>A replica that has ended writes nothing more. When all members have all of its writes, its entry means all of
+ * them, and those of the earlier runs of its node, too. So a vector does not grow with each restart of a node. The
+ * entries of nodes that have left the cluster are kept apart, so that writes and comparisons do not visit them.
  */
 public final class VersionVector {
-    /** The number that means all writes of a replica, and of the earlier runs of its node. */
-    static final long ALL = Long.MAX_VALUE;
-
     /** No write at all. */
     public static final VersionVector EMPTY = new VersionVector(new Replica[0], new long[0], DepartedRuns.NONE);
 
-    /** Sorted. No entry covers another, so only the first of a node can be {@link #ALL}. */
+    static {
+        VersionVectorAccess.install(new Functions());
+    }
+
+    /** Sorted. No entry covers another, so only the first of a node can be {@code ALL}. */
     private final Replica[] replicas;
 
     private final long[] numbers;
@@ -176,7 +181,7 @@ public final class VersionVector {
     }
 
     private static boolean coversNoOther(Dot dot) {
-        return dot.number() != ALL && dot.replica().run() != Replica.AFTER_THE_END;
+        return dot.number() != ALL && dot.replica().run() != DepartedRuns.AFTER_THE_END;
     }
 
     /** The same as {@link #with} for each dot, without copying the vector each time. */
@@ -200,7 +205,7 @@ public final class VersionVector {
             if (allDeparted.get(dot.replica()) < dot.number() && (kept.isEmpty() || !covers(kept.getFirst(), dot))) {
                 kept.addFirst(dot);
                 // A node that hears of its own removal takes a still later run.
-                coversDeparted |= dot.replica().run() >= Replica.AFTER_THE_END
+                coversDeparted |= dot.replica().run() >= DepartedRuns.AFTER_THE_END
                         && allDeparted.of(dot.replica().node()).stream().anyMatch(entry -> covers(dot, entry));
             }
         }
@@ -287,5 +292,42 @@ public final class VersionVector {
                 .append(':')
                 .append(number));
         return text.append('}').toString();
+    }
+
+    private static final class Functions implements VersionVectorAccess.Functions {
+        @Override
+        public long latestRun(VersionVector vector, NodeId node) {
+            return vector.latestRun(node);
+        }
+
+        @Override
+        public VersionVector beyond(VersionVector vector, VersionVector other) {
+            return vector.beyond(other);
+        }
+
+        @Override
+        public VersionVector upTo(VersionVector vector, Replica last) {
+            return vector.upTo(last);
+        }
+
+        @Override
+        public VersionVector ofNode(VersionVector vector, NodeId node) {
+            return vector.of(node);
+        }
+
+        @Override
+        public VersionVector onlyIf(VersionVector vector, Predicate<Replica> isKept) {
+            return vector.onlyIf(isKept);
+        }
+
+        @Override
+        public int sizeOf(VersionVector vector) {
+            return vector.size();
+        }
+
+        @Override
+        public boolean replaces(VersionVector vector, Dot dot) {
+            return vector.replaces(dot);
+        }
     }
 }

@@ -1,6 +1,2 @@
-/**
- * The versions of a map's entries, and how replicas merge and synchronize them.
- *
- * <p>The replica itself, {@code MapReplica}, is a pure function like the Raft core: it has no I/O, clock or thread.
- */
+/** The versions of a map's entries, and the options that say how replicas merge and synchronize them. */
 package io.balsa.cap.gossip.core;

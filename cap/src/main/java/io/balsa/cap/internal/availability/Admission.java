@@ -20,4 +20,10 @@ public record Admission(boolean isAdmitted, long waitNanos) {
     public long waitMillis() {
         return TimeUnit.NANOSECONDS.toMillis(waitNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1);
     }
+
+    /** What the client of a rejected request is told. */
+    public String rejection() {
+        return "RateLimited: too many requests; come back in " + waitMillis()
+                + " ms, or raise cap.availability.rate_limit";
+    }
 }

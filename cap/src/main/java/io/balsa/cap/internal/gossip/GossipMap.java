@@ -2,14 +2,13 @@ package io.balsa.cap.internal.gossip;
 
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
-import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.gossip.core.MapOptions;
-import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Replica;
 import io.balsa.cap.gossip.core.Version;
 import io.balsa.cap.internal.gossip.core.MapCapacity;
 import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapReplica;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
@@ -30,7 +29,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * One map of bytes, on this node. Reads of this node's copy are answered at once, all else by the driver's thread of its
- * {@link GossipNode}. Thread-safe.
+ * {@link GossipDriver}. Thread-safe.
  *
  * <p>Futures complete on threads of their own, after {@link #values} has what they tell. They fail with a
  * {@link io.balsa.raft.client.RequestException}.
@@ -47,7 +46,7 @@ public final class GossipMap {
     private final MapNames names;
     private final MapOptions options;
     private final GossipLimits limits;
-    private final GossipNode node;
+    private final GossipDriver node;
     private final long run;
     private final MapReplica replica;
     private final DepartedCache departed = new DepartedCache();
@@ -75,7 +74,7 @@ public final class GossipMap {
             MapOptions options,
             GossipLimits limits,
             ToLongFunction<byte[]> decodedBytes,
-            GossipNode node,
+            GossipDriver node,
             long run) {
         this.name = name;
         this.names = names;

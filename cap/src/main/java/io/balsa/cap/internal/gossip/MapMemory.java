@@ -1,6 +1,5 @@
 package io.balsa.cap.internal.gossip;
 
-import io.balsa.cap.gossip.GossipNode;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.MemoryBudget.Use;
 import io.balsa.raft.internal.port.MemoryShare;
@@ -9,8 +8,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Charges the maps of a {@link GossipNode} to the node's memory budget, and decides how far they may grow. They share the limit of the
- * replicated state. Thread-safe.
+ * Charges the maps of a {@link GossipDriver} to the node's memory budget, and decides how far they may grow. They share
+ * the limit of the replicated state. Thread-safe.
  */
 public final class MapMemory {
     /** The service registry may exceed the limit of the state by this fraction of it. */

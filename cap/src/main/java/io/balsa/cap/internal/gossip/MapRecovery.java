@@ -1,6 +1,5 @@
 package io.balsa.cap.internal.gossip;
 
-import io.balsa.cap.gossip.GossipNode;
 import io.balsa.raft.core.NodeId;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -10,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
  * has, and each of them takes over what this node has. Writes that are made meanwhile do not delay it. Thread-safe.
  */
 public final class MapRecovery {
-    private final GossipNode node;
+    private final GossipDriver node;
     /** Null before the first one. */
     private CompletableFuture<Void> attempt;
 
-    public MapRecovery(GossipNode node) {
+    public MapRecovery(GossipDriver node) {
         this.node = node;
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.cap.internal.gossip;
 
-import io.balsa.cap.gossip.GossipNode;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberMessages;
 
@@ -10,7 +9,7 @@ public final class MemberGossip implements GossipTransport {
     private final String topic;
 
     /**
-     * A transport for one {@link GossipNode}.
+     * A transport for one {@link GossipDriver}.
      *
      * @param topic tells its messages from others on the same connections
      */

@@ -1,9 +1,8 @@
 package io.balsa.cap.internal.gossip;
 
 import io.balsa.cap.gossip.Copies;
-import io.balsa.cap.gossip.GossipNode;
-import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.Replica;
+import io.balsa.cap.internal.gossip.core.MapReplica;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
@@ -86,7 +85,7 @@ final class PendingRequests {
     }
 
     /** Why a request can't be answered now; null if it may. */
-    static String unreachable(Copies copies, GossipNode node) {
+    static String unreachable(Copies copies, GossipDriver node) {
         if (copies == Copies.ONE) {
             return null;
         }

@@ -4,7 +4,9 @@ import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Synchronization;
+import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.gossip.GossipMap;
+import io.balsa.cap.internal.gossip.GossipNodeAccess;
 import io.balsa.cap.internal.gossip.MapNames;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.discovery.ServiceSelection;
@@ -31,7 +33,7 @@ public final class MapRegistry {
 
     private final RegistryOptions options;
     private final GossipLimits limits;
-    private final EventualMaps maps;
+    private final GossipDriver driver;
     private final GossipMap map;
     private final ServiceTable table;
     private final List<RegistryWatch> watches = new CopyOnWriteArrayList<>();
@@ -44,12 +46,12 @@ public final class MapRegistry {
      *     Without deltas, its interval is at most that of the nodes' heartbeats
      */
     public MapRegistry(EventualMaps maps, RegistryOptions options, MapOptions spreading, GossipLimits limits) {
-        this.maps = maps;
+        driver = GossipNodeAccess.driverOf(maps.node());
         this.options = options;
         this.limits = limits;
         MapNames names = new MapNames("the service registry", ServiceTable::nameOf);
-        map = maps.node().open(MAP, names, mapOptions(spreading, options), limits, Registered::heapBytes);
-        table = new ServiceTable(new Owner(maps.node().self(), map.run()), options, new MapStore());
+        map = driver.open(MAP, names, mapOptions(spreading, options), limits, Registered::heapBytes);
+        table = new ServiceTable(new Owner(driver.self(), map.run()), options, new MapStore());
         map.onTick(this::tick);
         map.listen(keys -> {
             table.changed(keys);
@@ -136,7 +138,7 @@ public final class MapRegistry {
 
     void add(RegistryWatch watch) {
         watches.add(watch);
-        maps.node().runAside(watch);
+        driver.runAside(watch);
     }
 
     void remove(RegistryWatch watch) {
@@ -148,7 +150,7 @@ public final class MapRegistry {
         tell();
         watches.forEach(watch -> {
             if (watch.isDue(millis)) {
-                maps.node().runAside(watch);
+                driver.runAside(watch);
             }
         });
     }
@@ -162,7 +164,7 @@ public final class MapRegistry {
         index.incrementAndGet();
         for (RegistryWatch watch : watches) {
             if (services.stream().anyMatch(watch.selection()::includes) && watch.schedule()) {
-                maps.node().runAside(watch);
+                driver.runAside(watch);
             }
         }
     }

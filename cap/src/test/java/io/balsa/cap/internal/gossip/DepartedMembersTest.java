@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cap.gossip.core.MapOptions;
-import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.Replica;
 import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapReplica;
 import io.balsa.cap.internal.proto.MapFrame;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;

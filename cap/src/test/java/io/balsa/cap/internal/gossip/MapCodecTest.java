@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.core.MapOptions;
-import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Replica;
 import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapReplica;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;

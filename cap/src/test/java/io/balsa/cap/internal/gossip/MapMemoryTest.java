@@ -55,9 +55,10 @@ class MapMemoryTest {
 
         Node(int place, long heapBytes, long stateBytes) {
             budget = new MemoryBudget(heapBytes, heapBytes, stateBytes);
-            maps = new EventualMaps(network.of(IDS.get(place)), MapMembers.of(IDS), Compression.NONE, budget);
+            maps = EventualMapsAccess.over(
+                    new GossipDriver(network.of(IDS.get(place)), MapMembers.of(IDS), Compression.NONE, budget));
             started.add(maps);
-            map = maps.node().open("m", OPTIONS, GossipLimits.DEFAULT);
+            map = GossipNodeAccess.driverOf(maps.node()).open("m", OPTIONS, GossipLimits.DEFAULT);
         }
 
         CompletableFuture<Void> put(String key, int bytes) {

@@ -1,7 +1,10 @@
 package io.balsa.cap.internal.gossip;
 
+import io.balsa.cap.gossip.Compression;
+import io.balsa.cap.map.EventualMaps;
 import io.balsa.raft.core.NodeId;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +46,11 @@ public final class MemoryNetwork {
                 leave(self);
             }
         };
+    }
+
+    /** Starts the maps of a node on this network. */
+    public EventualMaps startMaps(NodeId node, List<NodeId> members) {
+        return EventualMapsAccess.over(new GossipDriver(of(node), members, Compression.NONE));
     }
 
     private synchronized void join(NodeId self, GossipTransport.Listener listener) {

@@ -1,6 +1,5 @@
 package io.balsa.cap.map.registry;
 
-import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.core.MapOptions;
@@ -72,7 +71,7 @@ final class MapDiscoveryWorld implements TestedService<ServiceDiscovery, Discove
     @Override
     public void start() {
         for (NodeId node : NODES) {
-            EventualMaps maps = new EventualMaps(network.of(node), NODES, Compression.NONE);
+            EventualMaps maps = network.startMaps(node, NODES);
             running.add(maps);
             registries.add(new MapRegistry(maps, OPTIONS, MapOptions.DEFAULT, GossipLimits.DEFAULT));
         }

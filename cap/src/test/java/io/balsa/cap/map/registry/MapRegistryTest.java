@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.core.MapOptions;
@@ -28,7 +27,7 @@ class MapRegistryTest {
     @Test
     @Timeout(TestTimeouts.TEST_SECONDS)
     void theLimitsHoldForInstances() {
-        try (EventualMaps maps = new EventualMaps(new MemoryNetwork().of(NODE), List.of(NODE), Compression.NONE)) {
+        try (EventualMaps maps = new MemoryNetwork().startMaps(NODE, List.of(NODE))) {
             MapRegistry registry = new MapRegistry(
                     maps,
                     RegistryOptions.DEFAULT,
@@ -63,8 +62,8 @@ class MapRegistryTest {
         RegistryOptions options =
                 new RegistryOptions(Duration.ofSeconds(1), RegistryOptions.DEFAULT.memory(), Copies.ONE);
         MapOptions rarely = MapOptions.DEFAULT.withSynchronization(Synchronization.SNAPSHOT, 600_000);
-        try (EventualMaps first = new EventualMaps(network.of(NODE), nodes, Compression.NONE);
-                EventualMaps second = new EventualMaps(network.of(nodes.get(1)), nodes, Compression.NONE)) {
+        try (EventualMaps first = network.startMaps(NODE, nodes);
+                EventualMaps second = network.startMaps(nodes.get(1), nodes)) {
             RegistryBackend owner =
                     new MapRegistry(first, options, rarely, GossipLimits.DEFAULT).backend(1, Duration.ofMinutes(10));
             MapRegistry reader = new MapRegistry(second, options, rarely, GossipLimits.DEFAULT);

@@ -2,11 +2,11 @@ package io.balsa.cap.map.registry;
 
 import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.core.MapOptions;
-import io.balsa.cap.gossip.core.MapReplica;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.gossip.core.Replica;
 import io.balsa.cap.gossip.core.Synchronization;
 import io.balsa.cap.internal.gossip.core.MapMessage;
+import io.balsa.cap.internal.gossip.core.MapReplica;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.core.NodeId;
 import io.balsa.statemachine.session.ServiceInstance;

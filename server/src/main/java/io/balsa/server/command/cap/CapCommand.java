@@ -1,7 +1,7 @@
 package io.balsa.server.command.cap;
 
-import io.balsa.cap.CapCommands;
 import io.balsa.cap.CapReport;
+import io.balsa.cap.internal.client.CapCommands;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;

@@ -1,7 +1,7 @@
 package io.balsa.server.command.connection;
 
-import io.balsa.cap.CapService;
 import io.balsa.cap.CapState;
+import io.balsa.cap.internal.service.CapService;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;

@@ -1,6 +1,6 @@
 package io.balsa.server.command.connection;
 
-import io.balsa.cap.DefaultLevelService;
+import io.balsa.cap.internal.client.DefaultLevelService;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;

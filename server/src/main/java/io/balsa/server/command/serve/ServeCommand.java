@@ -1,7 +1,7 @@
 package io.balsa.server.command.serve;
 
 import ch.qos.logback.classic.Level;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.internal.base.heap.HaltReason;
 import io.balsa.raft.internal.base.logging.FallibleTask;

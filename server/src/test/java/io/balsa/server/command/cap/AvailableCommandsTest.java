@@ -2,7 +2,7 @@ package io.balsa.server.command.cap;
 
 import io.balsa.cap.CapClient;
 import io.balsa.cap.CapOptions;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;

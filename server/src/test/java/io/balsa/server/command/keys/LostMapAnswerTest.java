@@ -3,7 +3,7 @@ package io.balsa.server.command.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cap.CapOptions;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.LostAnswers;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapOptions;
-import io.balsa.cap.CapStart;
+import io.balsa.cap.internal.service.CapStart;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;

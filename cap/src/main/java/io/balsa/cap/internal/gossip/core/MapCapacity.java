@@ -1,6 +1,5 @@
 package io.balsa.cap.internal.gossip.core;
 
-import io.balsa.cap.gossip.core.MapReplica;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 

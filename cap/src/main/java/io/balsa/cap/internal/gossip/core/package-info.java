@@ -1,5 +1,5 @@
 /**
- * The messages, the clock and the capacity of {@code MapReplica}, which stands beside the versions that it merges, in
- * {@link io.balsa.cap.gossip.core}. All of it is pure.
+ * One node's copy of a map, and the protocol by which copies converge. Begin with {@code MapReplica}. Like the Raft
+ * core, it is a pure function, with no I/O, clock or thread.
  */
 package io.balsa.cap.internal.gossip.core;

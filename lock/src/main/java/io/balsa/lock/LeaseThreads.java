@@ -37,8 +37,9 @@ final class LeaseThreads implements LeaseTimer {
 
     /** The threads for a backend. A session's client keeps the standby thread itself. */
     static LeaseThreads of(LockBackend backend) {
-        Runnable releaseStandby = backend instanceof NativeBackend ? () -> {} : ThreadShortage.prepare();
-        return new LeaseThreads(backend.name(), backend.machine(), backend::gathering, releaseStandby);
+        return backend instanceof NativeBackend own
+                ? new LeaseThreads(own.name(), own.machine(), own::gathering, () -> {})
+                : new LeaseThreads(backend.name(), ClientMachine.here(), backend::gathering, ThreadShortage.prepare());
     }
 
     @Override

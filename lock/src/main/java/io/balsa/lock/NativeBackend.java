@@ -5,6 +5,7 @@ import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.SessionWork;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockInfo;
@@ -181,9 +182,9 @@ final class NativeBackend implements LockBackend {
         return session.gathering(callers);
     }
 
-    @Override
-    public ClientMachine machine() {
-        return session.machine();
+    /** The machine whose clock measures the holdings. */
+    ClientMachine machine() {
+        return SessionMachines.of(session);
     }
 
     /** How many holdings listen for the end of the session. */

@@ -9,6 +9,7 @@ import io.balsa.lock.internal.partition.Work;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;
@@ -56,7 +57,8 @@ public final class Partitions implements AutoCloseable {
     private Partitions(Session session, Settings settings, Work work) {
         this.session = session;
         this.settings = settings;
-        this.threads = new PartitionThreads(session.machine(), settings.keys().name());
+        this.threads = new PartitionThreads(
+                SessionMachines.of(session), settings.keys().name());
         this.instance = new Instance(session, settings, work, threads);
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.statemachine;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.balsa.testrules.PackageOrder.layered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -62,20 +62,8 @@ class ClientArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule FEATURES_KNOW_ONLY_THE_ENGINE = noClasses()
-            .that()
-            .resideInAPackage("io.balsa.statemachine.internal.client.*..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.balsa.statemachine.internal.client");
-
-    @ArchTest
-    static final ArchRule THE_ENGINE_KNOWS_NO_FEATURE = noClasses()
-            .that()
-            .resideInAnyPackage("..client.engine", "..client.wire")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("..client.features", "..client.parked");
+    static final ArchRule THE_CLIENT_IS_LAYERED =
+            layered("io.balsa.statemachine.internal.client", ".wire", ".engine", ".reads", ".parked", ".features", "");
 
     /** The loop owns the state of a client. ArchUnit does not see synchronized blocks, so this reads the sources. */
     @ArchTest

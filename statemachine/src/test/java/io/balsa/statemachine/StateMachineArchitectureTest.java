@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.balsa.testrules.PackageOrder.layered;
 
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -12,6 +13,14 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.balsa.raft.internal.storage.backup.GenerationStart;
 import io.balsa.statemachine.internal.access.Secrets;
+import io.balsa.statemachine.internal.assembly.ConfiguredNodes;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.local.LocalCluster;
+import io.balsa.statemachine.internal.machine.CoordinationMachineAccess;
+import io.balsa.statemachine.internal.tracing.NodeTracingAccess;
+import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.statemachine.node.NodeMetrics;
+import io.balsa.statemachine.tracing.NodeTracing;
 import java.io.PrintStream;
 import java.time.Clock;
 import java.util.Random;
@@ -25,7 +34,29 @@ import java.util.random.RandomGenerator;
 class StateMachineArchitectureTest {
     private static final String ROOT = "io.balsa.statemachine";
     private static final String STATE = ROOT + ".internal.state";
+    private static final String MACHINE = ROOT + ".internal.machine";
     private static final String SNAPSHOT = ROOT + ".internal.snapshot";
+
+    @ArchTest
+    static final ArchRule THE_INTERNAL_PACKAGES_HAVE_NO_CYCLE =
+            slices().matching(ROOT + ".internal.(**)").should().beFreeOfCycles();
+
+    /** Beside the classes that give access to an engine, only those that start nodes for others know a front. */
+    @ArchTest
+    static final ArchRule NO_ENGINE_KNOWS_ITS_FRONT = noClasses()
+            .that()
+            .resideInAPackage(ROOT + ".internal..")
+            .and()
+            .doNotBelongToAnyOf(
+                    CoordinationMachineAccess.class,
+                    CoordinationNodeAccess.class,
+                    NodeTracingAccess.class,
+                    ConfiguredNodes.class,
+                    LocalCluster.class)
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(
+                    CoordinationStateMachine.class, CoordinationNode.class, NodeMetrics.class, NodeTracing.class);
 
     @ArchTest
     static final ArchRule THE_SUBJECTS_ARE_LAYERED = layered(
@@ -49,12 +80,12 @@ class StateMachineArchitectureTest {
             .resideInAPackage(STATE + "..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(ROOT, SNAPSHOT);
+            .resideInAnyPackage(ROOT, MACHINE, SNAPSHOT);
 
     @ArchTest
     static final ArchRule ONLY_THE_STATE_MACHINE_KNOWS_THE_SUBJECTS = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT, SNAPSHOT, STATE + "..")
+            .resideOutsideOfPackages(ROOT, MACHINE, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage(STATE + ".*");
@@ -62,11 +93,12 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule THE_STATE_DEPENDS_ON_CORE_AND_PORT_ONLY = classes()
             .that()
-            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
+            .resideInAnyPackage(ROOT, MACHINE, SNAPSHOT, STATE + "..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             ROOT,
                             STATE + "..",
+                            MACHINE,
                             SNAPSHOT,
                             ROOT + ".internal.proto",
                             ROOT + "..access",
@@ -93,7 +125,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NO_SECRET_IS_MADE = noClasses()
             .that()
-            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
+            .resideInAnyPackage(ROOT, MACHINE, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Secrets.class);
@@ -101,7 +133,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NO_CLOCK_RANDOM_OR_THREAD = noClasses()
             .that()
-            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
+            .resideInAnyPackage(ROOT, MACHINE, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Thread.class)
@@ -126,7 +158,7 @@ class StateMachineArchitectureTest {
     @ArchTest
     static final ArchRule NOTHING_IS_PRINTED = noClasses()
             .that()
-            .resideInAnyPackage(ROOT, SNAPSHOT, STATE + "..")
+            .resideInAnyPackage(ROOT, MACHINE, SNAPSHOT, STATE + "..")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(PrintStream.class);

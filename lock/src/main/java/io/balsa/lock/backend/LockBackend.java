@@ -3,7 +3,6 @@ package io.balsa.lock.backend;
 import io.balsa.lock.Capability;
 import io.balsa.lock.LockDescription;
 import io.balsa.lock.UnsupportedCapabilityException;
-import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.Optional;
@@ -113,11 +112,6 @@ public interface LockBackend extends AutoCloseable {
      */
     default Executor gathering(Executor callers) {
         return callers;
-    }
-
-    /** The machine whose clock measures the holdings. */
-    default ClientMachine machine() {
-        return ClientMachine.here();
     }
 
     /** Ends all waits, and closes the backend's own threads and connections. The holdings were released before. */

@@ -94,16 +94,6 @@ public interface Session extends TransactionClient, AutoCloseable {
     }
 
     /**
-     * Opens a session as another machine would: with a clock and a network of its own. For tests; {@code balsa-testing} has such machines.
-     *
-     * @throws RequestException if no session could be opened in time; the message has the reason for each address
-     * @throws IllegalArgumentException if the addresses are malformed
-     */
-    static Session connect(String addresses, SessionOptions options, ClientMachine machine) {
-        return SessionConnector.connect(addresses, options, machine);
-    }
-
-    /**
      * Opens a session over an existing client. The caller closes the client after the session. The client may complete its
      * futures on any thread: the session does only short work there and calls no code of the application.
      *
@@ -207,14 +197,6 @@ public interface Session extends TransactionClient, AutoCloseable {
      */
     default Executor gathering(Executor target) {
         return target;
-    }
-
-    /**
-     * The clock by which this session and its locks end, and timers that go by it, for libraries and for {@link
-     * LockGrant#remaining(io.balsa.raft.port.Clock)}. It is the clock of this process, except in some tests.
-     */
-    default ClientMachine machine() {
-        return ClientMachine.here();
     }
 
     /** The service registry of the cluster. */

@@ -1,6 +1,5 @@
 package io.balsa.statemachine.session;
 
-import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.port.Clock;
 import java.util.concurrent.Executor;
 
@@ -49,11 +48,6 @@ public interface SessionRuntime extends Clock {
 
     /** Creates the executor that calls the listener of one watch, which may block. */
     WatchExecutor watchExecutor(String name);
-
-    /** The machine for libraries over this session; see {@link Session#machine}. */
-    default ClientMachine machine() {
-        return ClientMachine.here();
-    }
 
     /** Random bytes that are unique to this session. */
     byte[] nonce(int bytes);

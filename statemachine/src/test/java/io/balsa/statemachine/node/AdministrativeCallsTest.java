@@ -13,8 +13,8 @@ import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.Verification;
-import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -213,7 +213,7 @@ class AdministrativeCallsTest {
         RaftGroup.Builder<?> builder = RaftGroup.builder(id.value())
                 .dataDirectory(data.resolve(id.value()))
                 .options(raft -> raft.electionTimeout(ELECTION_TIMEOUT).handoverTimeout(ELECTION_TIMEOUT))
-                .stateMachine(new CoordinationStateMachine());
+                .stateMachine(new CoordinationMachine());
         addresses.forEach(builder::member);
         RaftGroup<?> group = (id.equals(N4) ? builder.join() : builder).start();
         return new Member(

@@ -10,10 +10,10 @@ import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.RandomLogs;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.local.TestCluster;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.RandomLogs;
 import io.balsa.statemachine.internal.node.CommandCost;
 import io.balsa.statemachine.internal.node.CommandGate;
 import io.balsa.statemachine.internal.proto.Action;
@@ -61,7 +61,7 @@ class AdmissionTest {
     /** Gives the gate its role and term, and gets no commands. */
     private static TestCluster leader;
 
-    private final CoordinationStateMachine machine = new CoordinationStateMachine();
+    private final CoordinationMachine machine = new CoordinationMachine();
     private final MemoryBudget memory = new MemoryBudget(256 * MIB, 256 * MIB, MAX_STATE_BYTES);
     private final Queue<Runnable> unapplied = new ArrayDeque<>();
     private final CommandGate gate;

@@ -15,10 +15,10 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.internal.client.ClientSession;
 import io.balsa.statemachine.internal.client.SessionlessClient;
 import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.OpenSession;
 import io.balsa.statemachine.internal.proto.Put;
@@ -61,7 +61,7 @@ class IdleWatchesTest {
 
     private final class Server implements RaftService {
         /** Its history holds 64 KiB. */
-        private final CoordinationStateMachine machine = CoordinationStateMachine.withinHeap(1 << 20);
+        private final CoordinationMachine machine = CoordinationMachine.withinHeap(1 << 20);
 
         private final Set<CompletableFuture<ClientResponse>> inFlight = new LinkedHashSet<>();
         private long applied;

@@ -8,10 +8,10 @@ import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.FormerState;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.UseFormat;
-import io.balsa.statemachine.internal.snapshot.FormerState;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +34,7 @@ final class VirtualCluster implements RaftService {
     private static final long FIRST_OF_SUCCESSOR = 1_766_000_000_000_000L;
 
     private final VirtualTime time;
-    private CoordinationStateMachine machine = new CoordinationStateMachine();
+    private CoordinationMachine machine = new CoordinationMachine();
     private long lastIndex;
     private long clockMillis = 1_000_000;
     private long clockSetAtMillis;
@@ -97,7 +97,7 @@ final class VirtualCluster implements RaftService {
 
     /** Deletes all data, so that the log begins again. */
     void wipe() {
-        machine = new CoordinationStateMachine();
+        machine = new CoordinationMachine();
         lastIndex = 0;
     }
 
@@ -139,7 +139,7 @@ final class VirtualCluster implements RaftService {
     }
 
     private void begin(byte[] snapshot) {
-        machine = new CoordinationStateMachine();
+        machine = new CoordinationMachine();
         try {
             machine.restore(new ByteArrayInputStream(snapshot));
         } catch (IOException e) {

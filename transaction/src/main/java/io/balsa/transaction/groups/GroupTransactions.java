@@ -13,6 +13,7 @@ import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionConflictException;
+import io.balsa.transaction.internal.groups.GroupTransactionsAccess;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,10 @@ public final class GroupTransactions implements AutoCloseable {
     /** A try may take three requests after the last pause: one to prepare, one to decide, and one to finish or to ask. */
     private static final int REQUESTS_OF_A_TRY = 4;
 
+    static {
+        GroupTransactionsAccess.install(GroupTransactions::over);
+    }
+
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Timer timer;
     private final RandomGenerator random;
@@ -99,13 +104,7 @@ public final class GroupTransactions implements AutoCloseable {
                 new SplittableRandom(new SecureRandom().nextLong()));
     }
 
-    /**
-     * The same with another time, for simulations. Use only the methods named {@code …Async}.
-     *
-     * @param timer closed with this object
-     * @param random for the pauses between tries
-     */
-    public static GroupTransactions over(Map<String, Session> groups, Timer timer, RandomGenerator random) {
+    private static GroupTransactions over(Map<String, Session> groups, Timer timer, RandomGenerator random) {
         GroupTransactions transactions = new GroupTransactions(groups, timer, random);
         transactions.finisher.start();
         return transactions;

@@ -2,6 +2,7 @@ package io.balsa.transaction.saga;
 
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.engine.DenialWarning;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockRequest;
@@ -53,7 +54,7 @@ final class RunnerLock {
 
     /** The lock, if it is certainly still held. */
     Optional<LockGrant> held() {
-        return grant.filter(held -> !held.remaining(session.machine()).isZero()
+        return grant.filter(held -> !held.remaining(SessionMachines.of(session)).isZero()
                 && !session.remaining(held.id()).isZero());
     }
 
@@ -102,7 +103,7 @@ final class RunnerLock {
 
     /** A slow response has already used a part of the TTL. */
     private void scheduleRenewal(LockGrant held) {
-        long usedMillis = ttl.minus(held.remaining(session.machine())).toMillis();
+        long usedMillis = ttl.minus(held.remaining(SessionMachines.of(session))).toMillis();
         schedule(this::renew, ttl.toMillis() / RENEWALS_PER_TTL - usedMillis);
     }
 

@@ -5,6 +5,7 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.port.SystemClock;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.LockGrant;
@@ -83,7 +84,7 @@ final class SagaRunner {
         this.store = store;
         this.clerks = clerks;
         this.timer = timer;
-        this.machine = session.machine();
+        this.machine = SessionMachines.of(session);
         this.options = options;
         this.counts = counts;
         this.onEnd = onEnd;

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.platform.pools.QueuingPool;
 import io.balsa.raft.internal.platform.pools.RetryingExecutor;
 import io.balsa.raft.internal.port.DaemonThreads;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
@@ -80,7 +81,7 @@ public final class Sagas implements AutoCloseable {
         definitions = Map.copyOf(builder.definitions);
         store = new SagaStore(builder.session.keyValues(), builder.session);
         requestTimeout = builder.session.options().requestTimeout();
-        ClientMachine machine = builder.session.machine();
+        ClientMachine machine = SessionMachines.of(builder.session);
         timer = new SagaTimer(machine);
         ownWorkers = builder.workers.isPresent() ? Optional.empty() : Optional.of(newThreads("balsa-saga-step"));
         ends = new SagaEnds(store, timer, this::isExecutedHere);

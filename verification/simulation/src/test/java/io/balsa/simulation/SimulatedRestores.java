@@ -23,7 +23,7 @@ import io.balsa.simulation.internal.machines.VirtualDuty;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.Trace;
 import io.balsa.simulation.internal.world.World;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

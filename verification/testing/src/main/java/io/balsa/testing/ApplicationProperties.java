@@ -1,6 +1,7 @@
 package io.balsa.testing;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.session.Session;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,7 @@ final class ApplicationProperties extends MapPropertySource {
 
     private Session sessionOn(TestMachine machine) {
         return context.getBeanProvider(Session.class).stream()
-                .filter(session -> machine.equals(session.machine()))
+                .filter(session -> machine.equals(SessionMachines.of(session)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
                         "the test can't reach the connections of the application, because it has"

@@ -3,6 +3,7 @@ package io.balsa.testing;
 import io.balsa.lock.DistributedLock;
 import io.balsa.raft.internal.client.ClientMachines;
 import io.balsa.raft.internal.local.LocalNodes;
+import io.balsa.statemachine.internal.client.SessionConnector;
 import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
@@ -117,7 +118,7 @@ public final class TestCluster extends TestNodes {
 
     private TestClient open(SessionOptions options) {
         TestMachine machine = newMachine(options.clientName());
-        return TestClient.over(Session.connect(addresses(), options, machine), machine);
+        return TestClient.over(SessionConnector.connect(addresses(), options, machine), machine);
     }
 
     /** A client that lasts until {@link #closeLasting}. */

@@ -9,7 +9,7 @@ import io.balsa.server.base.CommandFailure;
 import io.balsa.server.base.ExitCode;
 import io.balsa.server.command.shared.Output;
 import io.balsa.server.json.JsonObject;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -15,7 +15,7 @@ import io.balsa.server.command.connection.HostConnections;
 import io.balsa.server.command.connection.OperatorCommand;
 import io.balsa.server.command.shared.TemporaryFiles;
 import io.balsa.server.json.JsonObject;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -26,7 +26,7 @@ import io.balsa.server.command.shared.Output;
 import io.balsa.server.command.storage.StoppedNodeData;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.json.JsonObject;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -14,7 +14,7 @@ import io.balsa.server.base.TemporaryDirectory;
 import io.balsa.server.command.shared.Output;
 import io.balsa.server.command.shared.TemporaryFiles;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -34,9 +34,9 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.Responses;
-import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.access.AuditLog;
 import io.balsa.statemachine.internal.client.StateMessages;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.node.CommandEnvelopes;
 import io.balsa.statemachine.internal.node.CommandGate;
 import io.balsa.statemachine.internal.node.PartsService;
@@ -93,7 +93,7 @@ public final class NodeAssembly {
         ServiceLimits clientLimits = HeapBounds.ofThisProcess()
                 .serviceLimits()
                 .withMaxConnections(capacity.maxConnections(description.maxConnections));
-        CoordinationStateMachine stateMachine = CoordinationStateMachine.within(memory);
+        CoordinationMachine stateMachine = CoordinationMachine.within(memory);
         description.story.ifPresent(stateMachine::tell);
         CommandGate commands = new CommandGate(id, service, stateMachine, memory, status -> status.withMemory(
                         MemoryReport.of(memory, stateMachine.heapUse()))
@@ -202,7 +202,7 @@ public final class NodeAssembly {
         }
     }
 
-    private LocalReplica replicaOf(CoordinationStateMachine stateMachine) {
+    private LocalReplica replicaOf(CoordinationMachine stateMachine) {
         String wayOut = settings.restoresLost
                 ? "restart it with an empty data directory"
                 : "stop it, run `balsa data discard`, start it, and run `balsa member restore " + id + "`";

@@ -9,7 +9,7 @@ import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.node.permissions.AccessGate;
 import io.balsa.statemachine.node.NodeUser;
 import java.util.Objects;
@@ -32,7 +32,7 @@ public record RunningNode(
         MemberMessages memberMessages,
         FailureCounts refusals,
         Optional<TlsContext> tls,
-        CoordinationStateMachine stateMachine,
+        CoordinationMachine stateMachine,
         MemoryBudget memory,
         Verifier verifier,
         HostMonitor monitor,

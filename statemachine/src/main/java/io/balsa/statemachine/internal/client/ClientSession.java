@@ -5,7 +5,6 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.statemachine.internal.client.engine.ClusterSession;
@@ -273,11 +272,6 @@ public final class ClientSession implements Session {
     @Override
     public Executor gathering(Executor target) {
         return runtime.gathering(target);
-    }
-
-    @Override
-    public ClientMachine machine() {
-        return runtime.machine();
     }
 
     @Override

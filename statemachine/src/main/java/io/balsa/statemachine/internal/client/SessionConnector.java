@@ -39,6 +39,9 @@ public final class SessionConnector {
                 addresses, options, ClientMachines::forClientOf, ClientSession::open, !options.opensInBackground());
     }
 
+    /**
+     * Opens a session as another machine would: with a clock and a network of its own. The test kit has such machines.
+     */
     public static Session connect(String addresses, SessionOptions options, ClientMachine machine) {
         return connect(
                 addresses, options, (servers, name) -> machine, ClientSession::open, !options.opensInBackground());

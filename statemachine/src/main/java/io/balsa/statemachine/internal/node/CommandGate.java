@@ -13,8 +13,8 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.port.StateSize;
-import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.access.Demand;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class CommandGate implements PartsService {
     public CommandGate(
             NodeId id,
             RaftService service,
-            CoordinationStateMachine stateMachine,
+            CoordinationMachine stateMachine,
             MemoryBudget memory,
             UnaryOperator<NodeStatus> completion) {
         this(id, service, stateMachine, memory, completion, () -> new SecureRandom().nextLong());
@@ -63,7 +63,7 @@ public final class CommandGate implements PartsService {
     public CommandGate(
             NodeId id,
             RaftService service,
-            CoordinationStateMachine stateMachine,
+            CoordinationMachine stateMachine,
             MemoryBudget memory,
             UnaryOperator<NodeStatus> completion,
             LongSupplier generations) {

@@ -11,7 +11,7 @@ import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.port.StateSize;
-import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.operation.OperationTraits;
 import io.balsa.statemachine.internal.operation.OperationTraits.Quota;
 import io.balsa.statemachine.internal.proto.Action;
@@ -68,7 +68,7 @@ final class StateSizeLimit {
     private static final long UPKEEP_MARGIN_BYTES = 2 << 20;
 
     private final Limit ownLimit;
-    private final CoordinationStateMachine state;
+    private final CoordinationMachine state;
     private final LongSupplier mapBytes;
     private final InFlightCosts inFlight = new InFlightCosts();
     private final ResultLimit results = new ResultLimit();
@@ -83,7 +83,7 @@ final class StateSizeLimit {
      * @param ownMaxBytes the limit of the state on this server
      * @param mapBytes gives the size of the maps of the AP side, which count as state
      */
-    StateSizeLimit(NodeId self, long ownMaxBytes, CoordinationStateMachine state, LongSupplier mapBytes) {
+    StateSizeLimit(NodeId self, long ownMaxBytes, CoordinationMachine state, LongSupplier mapBytes) {
         this.ownLimit = new Limit(self, ownMaxBytes);
         this.state = state;
         this.mapBytes = mapBytes;

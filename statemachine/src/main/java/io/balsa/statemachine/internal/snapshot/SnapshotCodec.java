@@ -32,7 +32,7 @@ import java.util.zip.CheckedOutputStream;
  * </pre>
  */
 public final class SnapshotCodec {
-    static final long MAGIC = 0x42616c7361534d0aL;
+    public static final long MAGIC = 0x42616c7361534d0aL;
 
     private SnapshotCodec() {}
 

@@ -1,5 +1,2 @@
-/**
- * The format of the state's snapshots ({@link SnapshotCodec}), and what a restored cluster keeps of one ({@link
- * FormerState}).
- */
+/** The format of the state's snapshots ({@link SnapshotCodec}). */
 package io.balsa.statemachine.internal.snapshot;

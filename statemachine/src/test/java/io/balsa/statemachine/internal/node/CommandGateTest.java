@@ -6,7 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ class CommandGateTest {
     private final CommandGate gate = new CommandGate(
             NodeId.of("n1"),
             request -> CompletableFuture.completedFuture(PASSED),
-            new CoordinationStateMachine(),
+            new CoordinationMachine(),
             MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES),
             status -> status);
 

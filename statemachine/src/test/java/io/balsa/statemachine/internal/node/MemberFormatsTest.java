@@ -18,8 +18,8 @@ import io.balsa.raft.internal.port.transport.PeerDirectory;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.internal.local.TestCluster;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.statemachine.session.Session;
@@ -140,17 +140,17 @@ class MemberFormatsTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 6, 7})
     void anOlderMemberDoesNotWithdrawAFormatInUse(int format) throws IOException {
-        CoordinationStateMachine applied = new CoordinationStateMachine();
+        CoordinationMachine applied = new CoordinationMachine();
         byte[] command = Command.newBuilder().setVersion(format).build().toByteArray();
         applied.apply(new LogEntry(1, 1, EntryType.COMMAND, 0, command));
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         applied.cutSnapshot().writeTo(snapshot);
-        CoordinationStateMachine restarted = new CoordinationStateMachine();
+        CoordinationMachine restarted = new CoordinationMachine();
         restarted.restore(new ByteArrayInputStream(snapshot.toByteArray()));
 
         known.putAll(Map.of(N2, FormatVersions.COMMAND, N3, 0));
         join(Role.LEADER);
-        for (CoordinationStateMachine state : List.of(applied, restarted)) {
+        for (CoordinationMachine state : List.of(applied, restarted)) {
             used = state.usedFormat();
             assertThat(formats.refusalOf(format)).isEmpty();
             assertThat(formats.refusalOf(format + 1)).containsInstanceOf(ClientResponse.Invalid.class);

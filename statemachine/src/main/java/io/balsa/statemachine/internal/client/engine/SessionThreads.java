@@ -73,7 +73,6 @@ public final class SessionThreads implements SessionRuntime {
         return machine.elapsedNanos(earlierNanos, laterNanos);
     }
 
-    @Override
     public ClientMachine machine() {
         return machine;
     }

@@ -1,9 +1,11 @@
 package io.balsa.statemachine.internal.client.features;
 
+import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.engine.Operation;
+import io.balsa.statemachine.internal.client.engine.SessionThreads;
 import io.balsa.statemachine.internal.client.parked.ClusterWait;
 import io.balsa.statemachine.internal.client.parked.LockAcquisition;
 import io.balsa.statemachine.internal.client.parked.LockWatchLoop;
@@ -44,6 +46,11 @@ public final class SessionLocks implements Locks {
     public SessionLocks(Engine engine, Executor callbacks) {
         this.engine = engine;
         this.callbacks = callbacks;
+    }
+
+    /** The machine by whose clock the session and these locks end. A simulator's runtime names none. */
+    public ClientMachine machine() {
+        return engine.runtime() instanceof SessionThreads threads ? threads.machine() : ClientMachine.here();
     }
 
     private <T> CompletableFuture<T> deliver(CompletableFuture<T> internal) {

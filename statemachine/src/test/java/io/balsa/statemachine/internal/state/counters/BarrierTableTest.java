@@ -1,16 +1,16 @@
 package io.balsa.statemachine.internal.state.counters;
 
-import static io.balsa.statemachine.TestReplica.answer;
-import static io.balsa.statemachine.TestResults.arrived;
-import static io.balsa.statemachine.TestResults.assertAllRefused;
-import static io.balsa.statemachine.TestResults.error;
-import static io.balsa.statemachine.TestResults.left;
+import static io.balsa.statemachine.internal.machine.TestReplica.answer;
+import static io.balsa.statemachine.internal.machine.TestResults.arrived;
+import static io.balsa.statemachine.internal.machine.TestResults.assertAllRefused;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestResults.left;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.AwaitedBarrier;
 import io.balsa.statemachine.internal.proto.BarrierLeft;
 import io.balsa.statemachine.internal.proto.BarrierState;
@@ -170,7 +170,7 @@ class BarrierTableTest {
             records.add(SnapshotRecord.newBuilder().setBarrier(barrier).build());
         }
         byte[] bytes = TestReplica.snapshotOf(records);
-        new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes));
+        new CoordinationMachine().restore(new ByteArrayInputStream(bytes));
     }
 
     /** Compares the table with a set of waiting parties, also after snapshots. */

@@ -1,15 +1,15 @@
 package io.balsa.statemachine.internal.state.counters;
 
-import static io.balsa.statemachine.TestReplica.answer;
-import static io.balsa.statemachine.TestResults.assertAllRefused;
-import static io.balsa.statemachine.TestResults.counted;
-import static io.balsa.statemachine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestReplica.answer;
+import static io.balsa.statemachine.internal.machine.TestResults.assertAllRefused;
+import static io.balsa.statemachine.internal.machine.TestResults.counted;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.CounterKind;
 import io.balsa.statemachine.internal.proto.CounterUpdated;
@@ -174,7 +174,7 @@ class CounterTableTest {
             records.add(SnapshotRecord.newBuilder().setCounter(counter).build());
         }
         byte[] bytes = TestReplica.snapshotOf(records);
-        assertThatThrownBy(() -> new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes)))
+        assertThatThrownBy(() -> new CoordinationMachine().restore(new ByteArrayInputStream(bytes)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("damaged");
     }

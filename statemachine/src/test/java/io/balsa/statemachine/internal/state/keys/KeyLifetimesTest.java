@@ -1,12 +1,12 @@
 package io.balsa.statemachine.internal.state.keys;
 
-import static io.balsa.statemachine.TestResults.assertAllRefused;
-import static io.balsa.statemachine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestResults.assertAllRefused;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.CompareAndSet;
 import io.balsa.statemachine.internal.proto.Error;

@@ -3,8 +3,8 @@ package io.balsa.statemachine.internal.state.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.KeyList;
 import io.balsa.statemachine.internal.proto.ListKeys;

@@ -1,12 +1,12 @@
 package io.balsa.statemachine.internal.state.locks;
 
-import static io.balsa.statemachine.TestResults.token;
+import static io.balsa.statemachine.internal.machine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
-import io.balsa.statemachine.TestTables;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
+import io.balsa.statemachine.internal.machine.TestTables;
 import io.balsa.statemachine.internal.proto.AcquireLock;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.LockMode;
@@ -91,7 +91,7 @@ class LockFormatsTest {
         alice.acquires("orders", 9_000, 0);
         alice.acquires("orders", 9_000, 0);
         bob.acquires("orders", 5_000, 20_000);
-        CoordinationStateMachine restored = new CoordinationStateMachine();
+        CoordinationMachine restored = new CoordinationMachine();
 
         restored.restore(new ByteArrayInputStream(HexFormat.of().parseHex(OLD_SNAPSHOT)));
 

@@ -1,12 +1,12 @@
 package io.balsa.statemachine.internal.state.locks;
 
-import static io.balsa.statemachine.TestReplica.answer;
-import static io.balsa.statemachine.TestResults.error;
-import static io.balsa.statemachine.TestResults.token;
+import static io.balsa.statemachine.internal.machine.TestReplica.answer;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.AcquireLock;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.LockHolder;

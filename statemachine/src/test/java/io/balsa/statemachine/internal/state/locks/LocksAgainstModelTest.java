@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.RandomWorkload;
-import io.balsa.statemachine.TestReplica;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.RandomWorkload;
+import io.balsa.statemachine.internal.machine.TestReplica;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.Result;
@@ -24,7 +24,7 @@ class LocksAgainstModelTest {
     private static final int STEPS = 1_500;
 
     private final TestReplica replica = new TestReplica();
-    private final CoordinationStateMachine witness = new CoordinationStateMachine();
+    private final CoordinationMachine witness = new CoordinationMachine();
     private final SimpleLocks model = new SimpleLocks();
     private final Set<List<Long>> executed = new HashSet<>();
 

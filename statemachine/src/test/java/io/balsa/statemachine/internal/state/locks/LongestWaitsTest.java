@@ -2,8 +2,8 @@ package io.balsa.statemachine.internal.state.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.ListLocks;
 import io.balsa.statemachine.internal.proto.LockState;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.internal.state.transactions;
 
-import io.balsa.statemachine.TestTables;
+import io.balsa.statemachine.internal.machine.TestTables;
 import io.balsa.statemachine.internal.proto.Action;
 import io.balsa.statemachine.internal.proto.Condition;
 import io.balsa.statemachine.internal.proto.KeyCondition;

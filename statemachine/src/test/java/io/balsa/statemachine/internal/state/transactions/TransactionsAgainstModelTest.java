@@ -3,10 +3,10 @@ package io.balsa.statemachine.internal.state.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.LogEntry;
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.RandomTransactions;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.RandomTransactions;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.Action;
 import io.balsa.statemachine.internal.proto.ActionResult;
 import io.balsa.statemachine.internal.proto.Error;
@@ -53,7 +53,7 @@ class TransactionsAgainstModelTest {
     @Tag("random")
     void bothAgreeAfterEveryTransaction(long seed) {
         TestReplica replica = new TestReplica();
-        CoordinationStateMachine other = new CoordinationStateMachine();
+        CoordinationMachine other = new CoordinationMachine();
         SplittableRandom random = new SplittableRandom(seed);
         RandomTransactions transactions = new RandomTransactions(random, replica);
         List<TestSession> sessions = List.of(replica.open("alice", FOREVER), replica.open("bob", FOREVER));

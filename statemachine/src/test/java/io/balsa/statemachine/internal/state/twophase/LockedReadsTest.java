@@ -1,11 +1,11 @@
 package io.balsa.statemachine.internal.state.twophase;
 
-import static io.balsa.statemachine.TestGroup.puts;
-import static io.balsa.statemachine.TestReplica.answer;
-import static io.balsa.statemachine.TestReplica.query;
+import static io.balsa.statemachine.internal.machine.TestGroup.puts;
+import static io.balsa.statemachine.internal.machine.TestReplica.answer;
+import static io.balsa.statemachine.internal.machine.TestReplica.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.TestGroup;
+import io.balsa.statemachine.internal.machine.TestGroup;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.GetKey;

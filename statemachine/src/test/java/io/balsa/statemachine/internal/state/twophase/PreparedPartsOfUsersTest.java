@@ -1,13 +1,13 @@
 package io.balsa.statemachine.internal.state.twophase;
 
-import static io.balsa.statemachine.TestGroup.puts;
-import static io.balsa.statemachine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestGroup.puts;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.statemachine.TestGroup;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
+import io.balsa.statemachine.internal.machine.TestGroup;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
 import io.balsa.statemachine.internal.proto.ChangeAccess;
 import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.Error;

@@ -1,19 +1,20 @@
 package io.balsa.statemachine.internal.state.twophase;
 
-import static io.balsa.statemachine.TestGroup.exists;
-import static io.balsa.statemachine.TestGroup.part;
-import static io.balsa.statemachine.TestGroup.put;
-import static io.balsa.statemachine.TestGroup.puts;
-import static io.balsa.statemachine.TestReplica.answer;
-import static io.balsa.statemachine.TestReplica.query;
-import static io.balsa.statemachine.TestResults.assertAllRefused;
-import static io.balsa.statemachine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestGroup.exists;
+import static io.balsa.statemachine.internal.machine.TestGroup.part;
+import static io.balsa.statemachine.internal.machine.TestGroup.put;
+import static io.balsa.statemachine.internal.machine.TestGroup.puts;
+import static io.balsa.statemachine.internal.machine.TestReplica.answer;
+import static io.balsa.statemachine.internal.machine.TestReplica.query;
+import static io.balsa.statemachine.internal.machine.TestResults.assertAllRefused;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.TestGroup;
-import io.balsa.statemachine.TestSession;
-import io.balsa.statemachine.TestTables;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.FormerState;
+import io.balsa.statemachine.internal.machine.TestGroup;
+import io.balsa.statemachine.internal.machine.TestSession;
+import io.balsa.statemachine.internal.machine.TestTables;
 import io.balsa.statemachine.internal.proto.Action;
 import io.balsa.statemachine.internal.proto.AddToCounter;
 import io.balsa.statemachine.internal.proto.Command;
@@ -26,7 +27,6 @@ import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.proto.Transact;
 import io.balsa.statemachine.internal.proto.TransactionId;
 import io.balsa.statemachine.internal.proto.UpdateCounter;
-import io.balsa.statemachine.internal.snapshot.FormerState;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.tables.StateMachineLimits;
@@ -309,7 +309,7 @@ class PreparedPartsTest {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         FormerState.writeForNewCluster(
                 new ByteArrayInputStream(primary.replica().snapshot()), 1_000_000, state);
-        CoordinationStateMachine machine = new CoordinationStateMachine();
+        CoordinationMachine machine = new CoordinationMachine();
         machine.restore(new ByteArrayInputStream(state.toByteArray()));
 
         PartExecutor parts = new TestTables(machine).groupTransactions();

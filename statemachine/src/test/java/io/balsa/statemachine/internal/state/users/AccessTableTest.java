@@ -1,19 +1,20 @@
 package io.balsa.statemachine.internal.state.users;
 
-import static io.balsa.statemachine.TestReplica.query;
-import static io.balsa.statemachine.TestResults.error;
+import static io.balsa.statemachine.internal.machine.TestReplica.query;
+import static io.balsa.statemachine.internal.machine.TestResults.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.raft.core.EntryType;
-import io.balsa.statemachine.Allocations;
-import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.TestReplica;
-import io.balsa.statemachine.TestSession;
-import io.balsa.statemachine.TestTables;
 import io.balsa.statemachine.internal.access.AccessRules;
 import io.balsa.statemachine.internal.access.Secrets;
 import io.balsa.statemachine.internal.access.UserRights;
+import io.balsa.statemachine.internal.machine.Allocations;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.FormerState;
+import io.balsa.statemachine.internal.machine.TestReplica;
+import io.balsa.statemachine.internal.machine.TestSession;
+import io.balsa.statemachine.internal.machine.TestTables;
 import io.balsa.statemachine.internal.proto.AccessChanged;
 import io.balsa.statemachine.internal.proto.AccessList;
 import io.balsa.statemachine.internal.proto.AddToken;
@@ -29,7 +30,6 @@ import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.proto.Right;
 import io.balsa.statemachine.internal.proto.Role;
 import io.balsa.statemachine.internal.proto.User;
-import io.balsa.statemachine.internal.snapshot.FormerState;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -162,7 +162,7 @@ class AccessTableTest {
         // A new cluster keeps them too.
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         FormerState.writeForNewCluster(new ByteArrayInputStream(replica.snapshot()), 1_000_000, state);
-        CoordinationStateMachine machine = new CoordinationStateMachine();
+        CoordinationMachine machine = new CoordinationMachine();
         machine.restore(new ByteArrayInputStream(state.toByteArray()));
         assertThat(machine.accessRules().ofUser("root")).isPresent();
         assertThat(machine.accessRules().ofToken("secret")).isPresent();
@@ -435,7 +435,7 @@ class AccessTableTest {
         ByteArrayOutputStream forNewCluster = new ByteArrayOutputStream();
         FormerState.writeForNewCluster(new ByteArrayInputStream(snapshot), 1_000_000, forNewCluster);
         for (byte[] bytes : List.of(snapshot, forNewCluster.toByteArray())) {
-            CoordinationStateMachine restored = new CoordinationStateMachine();
+            CoordinationMachine restored = new CoordinationMachine();
             restored.restore(new ByteArrayInputStream(bytes));
             assertThat(restored.accessRules().isOpen()).isTrue();
             assertThat(restored.accessRules().prepared().orElseThrow().ofToken("secret"))

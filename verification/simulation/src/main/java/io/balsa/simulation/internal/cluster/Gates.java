@@ -16,6 +16,8 @@ import io.balsa.simulation.internal.machines.SimulatedDirectory;
 import io.balsa.simulation.internal.world.InvariantBroken;
 import io.balsa.simulation.internal.world.World;
 import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.internal.machine.CoordinationMachine;
+import io.balsa.statemachine.internal.machine.CoordinationMachineAccess;
 import io.balsa.statemachine.internal.node.CommandGate;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import java.util.HashMap;
@@ -84,7 +86,7 @@ public final class Gates {
         CommandGate gate = new CommandGate(
                 node.id(),
                 raft,
-                (CoordinationStateMachine) machine,
+                CoordinationMachineAccess.engine((CoordinationStateMachine) machine),
                 memory,
                 UnaryOperator.identity(),
                 generations::nextLong);
@@ -131,7 +133,7 @@ public final class Gates {
 
     /** Called after a server has applied an entry. */
     void applied(SimulatedNode node, LogEntry entry, StateMachine machine) {
-        CoordinationStateMachine state = (CoordinationStateMachine) machine;
+        CoordinationMachine state = CoordinationMachineAccess.engine((CoordinationStateMachine) machine);
         long bytes = state.heapUse().all();
         if (bytes > BUDGET_BYTES) {
             throw world.fail(

@@ -16,6 +16,7 @@ import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.transaction.groups.GroupTransaction;
 import io.balsa.transaction.groups.GroupTransactionResult;
 import io.balsa.transaction.groups.GroupTransactions;
+import io.balsa.transaction.internal.groups.GroupTransactionsAccess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,7 +97,7 @@ final class BankClient {
                     }
                     opened.put(group, session);
                     if (opened.size() == processes.size()) {
-                        transactions = GroupTransactions.over(opened, first().timer(), random.split());
+                        transactions = GroupTransactionsAccess.over(opened, first().timer(), random.split());
                         next();
                     }
                 });

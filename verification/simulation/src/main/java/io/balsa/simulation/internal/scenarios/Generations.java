@@ -20,7 +20,7 @@ import io.balsa.simulation.internal.machines.SimulatedLogStorage;
 import io.balsa.simulation.internal.machines.SimulatedSnapshotStorage;
 import io.balsa.simulation.internal.world.World;
 import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.internal.snapshot.FormerState;
+import io.balsa.statemachine.internal.machine.FormerState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.group.GroupFacts;
 import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.group.metrics.RaftMeters;
 import io.balsa.raft.internal.node.RaftNode;

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.hosts.GroupsHost;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.peers.HostAndPort;
 import java.util.List;
@@ -21,10 +22,10 @@ import java.util.stream.Stream;
  * throws an {@link IllegalArgumentException}.
  */
 public final class Hosts {
-    private final GroupsHost own;
+    private final GroupsHost<?> own;
     private final Consumer<? super HostProgress> listener;
 
-    Hosts(GroupsHost own, Consumer<? super HostProgress> listener) {
+    Hosts(GroupsHost<?> own, Consumer<? super HostProgress> listener) {
         this.own = own;
         this.listener = listener;
     }

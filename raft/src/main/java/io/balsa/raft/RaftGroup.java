@@ -5,28 +5,19 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.assembly.HeapBounds;
-import io.balsa.raft.internal.assembly.NodeParts;
-import io.balsa.raft.internal.assembly.OpenParts;
-import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.raft.internal.group.reads.FunctionReads;
-import io.balsa.raft.internal.group.workers.StateThreads;
-import io.balsa.raft.internal.network.connection.NetworkThreads;
-import io.balsa.raft.internal.network.connection.Tls;
-import io.balsa.raft.internal.network.peer.NettyTransport;
+import io.balsa.raft.internal.group.GroupFacts;
+import io.balsa.raft.internal.group.RunningMember;
+import io.balsa.raft.internal.group.SoleGroup;
+import io.balsa.raft.internal.group.calls.GroupCalls;
+import io.balsa.raft.internal.group.replica.LeaderListeners;
+import io.balsa.raft.internal.group.replica.Replica;
+import io.balsa.raft.internal.group.settings.GroupSettings;
+import io.balsa.raft.internal.group.settings.SoleGroupSettings;
 import io.balsa.raft.internal.node.RaftNode;
-import io.balsa.raft.internal.peers.HostAndPort;
-import io.balsa.raft.internal.peers.NodeIdentity;
-import io.balsa.raft.internal.port.TaskLoop;
-import io.balsa.raft.internal.port.transport.Transport;
-import io.balsa.raft.internal.storage.backup.ImportedState;
-import io.balsa.raft.internal.storage.backup.ImportedStore;
 import io.balsa.raft.internal.storage.directory.GroupLayout;
-import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.Health;
-import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
@@ -39,13 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * One member of a group that replicates the state of an application. Each member has a log on disk, and a copy of
@@ -61,56 +48,18 @@ import java.util.function.UnaryOperator;
  * @param <M> the type of the state
  */
 public final class RaftGroup<M> implements AutoCloseable {
-    private static final Log LOG = Log.of(RaftGroup.class);
-
+    private final RunningMember<M> member;
     private final RaftNode node;
-    private final GroupFacts facts;
     private final GroupCalls calls;
-    private final FunctionReads<M> reads;
-    private final Replica<M> replica;
     private final LeaderListeners leaders;
-    private final ApplicationVersions versions;
-    private final Function<Duration, CompletableFuture<Verification>> verifier;
     private final Duration requestTimeout;
-    private final Runnable closeAll;
-    private final CompletableFuture<Void> halted;
 
-    RaftGroup(
-            String name,
-            RaftNode node,
-            GroupFacts facts,
-            GroupCalls calls,
-            FunctionReads<M> reads,
-            Replica<M> replica,
-            LeaderListeners leaders,
-            ApplicationVersions versions,
-            Function<Duration, CompletableFuture<Verification>> verifier,
-            Duration requestTimeout,
-            Runnable closeAll) {
-        this.node = node;
-        this.facts = facts;
-        this.calls = calls;
-        this.reads = reads;
-        this.replica = replica;
-        this.leaders = leaders;
-        this.versions = versions;
-        this.verifier = verifier;
-        this.requestTimeout = requestTimeout;
-        this.closeAll = closeAll;
-        // The future completes only after all calls know of the halt.
-        this.halted = node.halted().whenComplete((end, failure) -> {
-            leaders.end();
-            if (failure != null) {
-                LOG.error("{} has halted, and serves no more calls: {}", name, describe(failure));
-                calls.end("node " + node.id() + " halted: " + describe(failure));
-            }
-        });
-    }
-
-    private static String describe(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    RaftGroup(RunningMember<M> member) {
+        this.member = member;
+        this.node = member.node();
+        this.calls = member.calls();
+        this.leaders = member.leaders();
+        this.requestTimeout = member.requestTimeout();
     }
 
     RaftNode node() {
@@ -118,7 +67,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     }
 
     GroupFacts facts() {
-        return facts;
+        return member.facts();
     }
 
     /** Starts to configure a member. */
@@ -214,8 +163,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      */
     public <R> CompletableFuture<R> read(
             ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
-        Objects.requireNonNull(query, "query");
-        return calls.read(reads, consistency, timeout, replica.watched(query));
+        return member.read(consistency, timeout, query);
     }
 
     /** Reads the latest state with the request timeout; see {@link #readShared(ReadConsistency, Duration, Function)}. */
@@ -253,8 +201,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      * @throws IllegalStateException if it would wait for its own thread, which is in a command or a read of this member
      */
     public <R> R readShared(ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
-        Objects.requireNonNull(query, "query");
-        return calls.readShared(node, consistency, timeout, () -> replica.read(query));
+        return member.readShared(consistency, timeout, query);
     }
 
     /**
@@ -272,10 +219,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      * closes, it names itself only to its state and within {@link LeadershipListener#stopped}.
      */
     public Optional<NodeId> leader() {
-        return node.status()
-                .leader()
-                .map(LeaderHint::id)
-                .filter(known -> !known.equals(id()) || !leaders.hasResigned());
+        return member.leader();
     }
 
     /** Whether this member leads, as far as it knows; see {@link #onLeaderChange}. */
@@ -351,7 +295,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      * heard from it. Nothing keeps an older version from being started later.
      */
     public int lowestApplicationVersion() {
-        return versions.lowestOf(node.members());
+        return member.lowestApplicationVersion();
     }
 
     /**
@@ -362,7 +306,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      * @return fails with a {@link NotAppliedException} if no leader responds for 10 s, or there is no result in time
      */
     public CompletableFuture<Verification> verify(Duration timeout) {
-        return verifier.apply(timeout);
+        return member.verify(timeout);
     }
 
     /** The status of this member and of the group, as this member knows it. */
@@ -392,7 +336,7 @@ public final class RaftGroup<M> implements AutoCloseable {
 
     /** The components that the application keeps with this node, and their health checks. */
     public NodeServices services() {
-        return facts.monitor().services();
+        return member.facts().monitor().services();
     }
 
     /**
@@ -425,7 +369,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      * applications usually end the process.
      */
     public CompletableFuture<Void> halted() {
-        return halted.copy();
+        return member.halted();
     }
 
     /**
@@ -439,19 +383,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      */
     @Override
     public void close() {
-        closeUninterrupted(closeAll);
-    }
-
-    /** An interrupt that came earlier must not skip the waits: the application closes its own resources next. */
-    static void closeUninterrupted(Runnable close) {
-        boolean wasInterrupted = Thread.interrupted();
-        try {
-            close.run();
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        member.close();
     }
 
     /**
@@ -460,35 +392,17 @@ public final class RaftGroup<M> implements AutoCloseable {
      * @param <M> the type of the state
      */
     public static final class Builder<M> extends GroupDescription<Builder<M>> {
-        /** The name of the only group, as the members use it on their connections. */
-        static final String ONLY_GROUP = GroupLayout.ONLY_GROUP;
 
-        static final String CLUSTER_ID = "raft-group";
-
-        /** Changes the connections to the other members, for {@link LocalGroup}. */
-        UnaryOperator<Transport> transport = UnaryOperator.identity();
-
+        private final SoleGroupSettings description = new SoleGroupSettings(settings);
         private Supplier<Replica<M>> newReplica;
 
         private Builder(String nodeId) {
-            super(nodeId, CLUSTER_ID);
-            settings.commands = new GroupMemberCommands();
+            super(nodeId, SoleGroupSettings.CLUSTER_ID);
         }
 
         @Override
-        Builder<M> self() {
-            return this;
-        }
-
-        @Override
-        String nameOf(String group) {
-            return "node " + id;
-        }
-
-        @Override
-        String wayOut() {
-            return "move this member's data directory aside, and start it again"
-                    + (settings.restoresLost ? "" : "; awaitReady then says how it rejoins");
+        GroupSettings description() {
+            return description;
         }
 
         /**
@@ -549,7 +463,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          */
         public <N extends DiskState> Builder<N> diskState(DiskState.Opener<N> opener) {
             Objects.requireNonNull(opener, "opener");
-            return with(() -> Replica.onDisk(opener, this, ONLY_GROUP, settings.dataDirectory()));
+            return with(() -> Replica.onDisk(opener, description, GroupLayout.ONLY_GROUP, settings.dataDirectory()));
         }
 
         /**
@@ -561,8 +475,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          * @throws io.balsa.raft.adapter.DataDirectoryException if the directory has Balsa's data, or the copy fails
          */
         public void importStore(Path database) {
-            String address = settings.checkedMembers().get(id).toString();
-            ImportedStore.createMember(database, importTarget(), settings.clusterId, id, address, settings.encryption);
+            SoleGroup.importStore(settings, database);
         }
 
         /**
@@ -582,30 +495,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          *     be written. A failed write leaves none of its files
          */
         public void importState(M loaded) {
-            Objects.requireNonNull(loaded, "loaded");
-            String address = settings.checkedMembers().get(id).toString();
-            Path target = importTarget();
-            // Without a state, M is Void, which has no instances.
-            Replica<M> replica = newReplica.get();
-            if (replica.store().isPresent()) {
-                throw new IllegalArgumentException(
-                        "node '" + id + "' has a state on disk; close the database, and use importStore(…)");
-            }
-            ImportedState.createMember(
-                    output -> replica.writeSnapshotOf(loaded, output),
-                    target,
-                    settings.clusterId,
-                    id,
-                    address,
-                    settings.encryption);
-        }
-
-        private Path importTarget() {
-            return settings.dataDirectory()
-                    .filter(any -> !settings.joining)
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "an import begins a new group on disk; remove join() and inMemory() from node '" + id
-                                    + "'"));
+            SoleGroup.importState(settings, newReplica, Objects.requireNonNull(loaded, "loaded"));
         }
 
         /**
@@ -615,7 +505,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          */
         public <N extends StateMachine> Builder<N> stateMachine(N machine) {
             Objects.requireNonNull(machine, "stateMachine");
-            return with(() -> Replica.of(machine));
+            return with(() -> ReplicatedStateMachine.replicaOf(machine));
         }
 
         /**
@@ -627,7 +517,7 @@ public final class RaftGroup<M> implements AutoCloseable {
          */
         public Builder<M> validator(Consumer<byte[]> check) {
             Objects.requireNonNull(check, "check");
-            validator = Optional.of((group, command) -> check.accept(command));
+            description.validator = Optional.of((group, command) -> check.accept(command));
             return this;
         }
 
@@ -642,27 +532,6 @@ public final class RaftGroup<M> implements AutoCloseable {
         public Builder<M> quickContinuations() {
             settings.quickContinuations = true;
             return this;
-        }
-
-        @Override
-        Executor answers(NetworkThreads threads, Consumer<Runnable> beforeSync, Executor callbacks) {
-            if (!settings.quickContinuations) {
-                return super.answers(threads, beforeSync, callbacks);
-            }
-            Executor quick = threads.callbacks(callbacks);
-            TaskLoop loop = threads.taskLoop();
-            return answer -> {
-                try {
-                    if (StateThreads.isCurrent()) {
-                        // It changes threads anyway, and the next command of a chain is then where the node needs it.
-                        loop.execute(() -> quick.execute(answer));
-                        return;
-                    }
-                } catch (RejectedExecutionException hasEnded) {
-                    LOG.debug("the thread of node {} has ended", id, hasEnded);
-                }
-                quick.execute(answer);
-            };
         }
 
         // This method is the only one that sets the field of that type.
@@ -686,40 +555,9 @@ public final class RaftGroup<M> implements AutoCloseable {
          */
         public RaftGroup<M> start() {
             if (newReplica == null) {
-                throw new IllegalArgumentException("node '" + id + "' needs a state to replicate: state(…)");
+                throw new IllegalArgumentException("node '" + settings.id + "' needs a state to replicate: state(…)");
             }
-            // Checked first, so that a wrong setting opens nothing.
-            Map<NodeId, HostAndPort> members = checkedMembers();
-            RaftOptions options = checkedOptions(HeapBounds.ofThisProcess().raftOptions());
-            Tls tls = openTls(members);
-            return UsedStates.start(
-                    newReplica.get(),
-                    replica -> OpenParts.create(
-                            "node " + id,
-                            parts -> start(new NodeParts(settings, parts, () -> tls), replica, members, options, tls)));
-        }
-
-        private RaftGroup<M> start(
-                NodeParts parts, Replica<M> replica, Map<NodeId, HostAndPort> members, RaftOptions options, Tls tls) {
-            NodeIdentity identity = parts.identity(members.get(id).toString());
-            GroupPort port =
-                    GroupPort.open(this, identity, tls, parts.threads(), parts.runner()::beforeSync, parts.all());
-            GroupAssembly<M> assembly = new GroupAssembly<>(
-                    this, identity.nodeId(), settings.dataDirectory(), port, ONLY_GROUP, replica, parts.all());
-            NettyTransport connections = parts.connect(port.address(), members, transportLimits, port.tls());
-            port.clients().serveOnly(ONLY_GROUP);
-            connections.serve(port.clients());
-            GroupPeers peers = GroupPeers.over(connections, port, options, applicationVersion);
-            RaftNode node = parts.start(
-                    replica.kindIn(settings.dataDirectory()),
-                    builder -> assembly.describe(
-                            builder.transport(transport.apply(connections)), options, UnaryOperator.identity()));
-            RaftGroup<M> group =
-                    assembly.begin(node, options, peers, Optional.empty(), service -> service, parts::close);
-            port.monitor().lostFiles().watchHost(parts::checkFiles);
-            parts.keep(
-                    "monitor", port.monitor().start(connections.memberMessages(), connections, parts.runner()::watch));
-            return group;
+            return new RaftGroup<>(SoleGroup.start(description, newReplica));
         }
     }
 }

@@ -5,6 +5,13 @@ import io.balsa.raft.internal.assembly.OpenParts;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.group.calls.GroupCalls;
+import io.balsa.raft.internal.group.calls.GroupServers;
+import io.balsa.raft.internal.group.calls.GroupSession;
+import io.balsa.raft.internal.group.settings.GroupSettings;
+import io.balsa.raft.internal.group.settings.SoleGroupSettings;
+import io.balsa.raft.internal.hosts.HostSettings;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.network.connection.Tls;
@@ -12,6 +19,7 @@ import io.balsa.raft.internal.network.peer.GroupLinks;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.platform.pools.RetryingExecutor;
 import io.balsa.raft.internal.port.transport.GroupNames;
+import io.balsa.raft.internal.storage.directory.GroupLayout;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TlsOptions;
 import java.time.Duration;
@@ -91,7 +99,7 @@ public final class RaftGroupClient implements AutoCloseable {
     /** Waits for the commands in flight, for at most the request timeout, and closes the connections. Closing twice does nothing. */
     @Override
     public void close() {
-        RaftGroup.closeUninterrupted(parts::close);
+        Uninterrupted.close(parts::close);
     }
 
     /** The settings of a client. */
@@ -100,7 +108,7 @@ public final class RaftGroupClient implements AutoCloseable {
         private Optional<String> group = Optional.empty();
         private Optional<String> clusterId = Optional.empty();
         private Optional<TlsOptions> tls = Optional.empty();
-        private Duration requestTimeout = GroupDescription.REQUEST_TIMEOUT;
+        private Duration requestTimeout = GroupSettings.REQUEST_TIMEOUT;
         private Executor executor = ApplicationThreads.shared();
 
         private Builder(List<String> addresses) {
@@ -136,7 +144,7 @@ public final class RaftGroupClient implements AutoCloseable {
          * 2 minutes. Default: 10 s.
          */
         public Builder requestTimeout(Duration timeout) {
-            requestTimeout = GroupDescription.checkedTimeout(timeout);
+            requestTimeout = GroupSettings.checkedTimeout(timeout);
             return this;
         }
 
@@ -154,8 +162,8 @@ public final class RaftGroupClient implements AutoCloseable {
          */
         public RaftGroupClient open() {
             return OpenParts.create("the client of " + addresses, parts -> {
-                String name = group.orElse(RaftGroup.Builder.ONLY_GROUP);
-                String cluster = group.isPresent() ? RaftGroups.Builder.CLUSTER_ID : RaftGroup.Builder.CLUSTER_ID;
+                String name = group.orElse(GroupLayout.ONLY_GROUP);
+                String cluster = group.isPresent() ? HostSettings.CLUSTER_ID : SoleGroupSettings.CLUSTER_ID;
                 return connect(cluster, false, parts).apply(name, parts);
             });
         }
@@ -172,7 +180,7 @@ public final class RaftGroupClient implements AutoCloseable {
             }
             return OpenParts.create(
                     "the client of " + addresses,
-                    parts -> new RaftGroupsClient(connect(RaftGroups.Builder.CLUSTER_ID, true, parts), parts));
+                    parts -> new RaftGroupsClient(connect(HostSettings.CLUSTER_ID, true, parts), parts));
         }
 
         /** Opens the threads, and returns what opens the client of a group. Later changes of this builder do not affect it. */

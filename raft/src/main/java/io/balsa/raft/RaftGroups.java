@@ -1,8 +1,9 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.hosts.catalog.ManualStarts;
-import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.group.replica.Replica;
+import io.balsa.raft.internal.hosts.GroupsHost;
+import io.balsa.raft.internal.hosts.HostSettings;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.StateMachine;
@@ -45,9 +46,9 @@ public final class RaftGroups implements AutoCloseable {
     private static final int MAX_INITIAL_MEMBERS = 32;
     private static final int MAX_PROPERTY_CHARACTERS = 4096;
 
-    private final GroupsHost host;
+    private final GroupsHost<RaftGroup<?>> host;
 
-    private RaftGroups(GroupsHost host) {
+    private RaftGroups(GroupsHost<RaftGroup<?>> host) {
         this.host = host;
     }
 
@@ -86,7 +87,7 @@ public final class RaftGroups implements AutoCloseable {
      *     group was deleted; or if it has moved away or was created on other hosts; or if it is new, and this host was {@linkplain Hosts#replace replaced}
      */
     public <M extends ReplicatedState> RaftGroup<M> start(String group, Supplier<M> newState) {
-        return host.start(group, () -> Replica.of(newState));
+        return typed(host.start(group, () -> Replica.of(newState)));
     }
 
     /**
@@ -95,12 +96,18 @@ public final class RaftGroups implements AutoCloseable {
      * @param machine a new object with an empty store for each start, since the replica replays its log
      */
     public <M extends StateMachine> RaftGroup<M> startMachine(String group, M machine) {
-        return host.start(group, () -> Replica.of(machine));
+        return typed(host.start(group, () -> ReplicatedStateMachine.replicaOf(machine)));
     }
 
     /** Like {@link #start}, for a state on disk; see {@link RaftGroup.Builder#diskState}. */
     public <M extends DiskState> RaftGroup<M> startOnDisk(String group, DiskState.Opener<M> opener) {
-        return host.startOnDisk(group, Objects.requireNonNull(opener, "opener"));
+        return typed(host.startOnDisk(group, Objects.requireNonNull(opener, "opener")));
+    }
+
+    // The host has just been given a state of this type, or has checked its class.
+    @SuppressWarnings("unchecked")
+    private static <M> RaftGroup<M> typed(RaftGroup<?> group) {
+        return (RaftGroup<M>) group;
     }
 
     /** Creates a group without properties; see {@link #create(String, Collection, Map)}. */
@@ -281,7 +288,7 @@ public final class RaftGroups implements AutoCloseable {
      * @throws IllegalStateException if it has failed to start; {@link #start} or a restart of the host tries again
      */
     public <M> Optional<RaftGroup<M>> group(String group, Class<M> stateType) {
-        return host.group(group, Objects.requireNonNull(stateType, "stateType"));
+        return host.group(group, Objects.requireNonNull(stateType, "stateType")).map(RaftGroups::typed);
     }
 
     /**
@@ -304,18 +311,16 @@ public final class RaftGroups implements AutoCloseable {
 
     /** The settings of this process. */
     public static final class Builder extends GroupDescription<Builder> {
-        static final String CLUSTER_ID = "raft-groups";
 
-        Optional<Consumer<GroupSetup>> eachGroup = Optional.empty();
-        Optional<Boolean> balancesLeaders = Optional.empty();
+        private final HostSettings<RaftGroup<?>> description = new HostSettings<>(settings);
 
         private Builder(String nodeId) {
-            super(nodeId, CLUSTER_ID);
+            super(nodeId, HostSettings.CLUSTER_ID);
         }
 
         @Override
-        Builder self() {
-            return this;
+        HostSettings<RaftGroup<?>> description() {
+            return description;
         }
 
         /**
@@ -326,7 +331,8 @@ public final class RaftGroups implements AutoCloseable {
          *     start, or before the trial of a {@linkplain RaftGroups#restore restore} that precedes it, for several groups at the same time. If it throws, only that replica fails
          */
         public Builder eachGroup(Consumer<GroupSetup> setup) {
-            eachGroup = Optional.of(setup);
+            Objects.requireNonNull(setup);
+            description.eachGroup = Optional.of(replica -> setup.accept(new GroupSetup(replica)));
             return this;
         }
 
@@ -335,27 +341,14 @@ public final class RaftGroups implements AutoCloseable {
          * {@link RaftGroup#transferLeadership}. Default: true with {@link #eachGroup}, otherwise false.
          */
         public Builder balanceLeaders(boolean balances) {
-            balancesLeaders = Optional.of(balances);
+            description.balancesLeaders = Optional.of(balances);
             return this;
         }
 
         /** Like {@link RaftGroup.Builder#validator}, for all groups. It gets the name of the group too, and groups may call it at the same time. */
         public Builder validator(BiConsumer<String, byte[]> check) {
-            validator = Optional.of(check);
+            description.validator = Optional.of(check);
             return this;
-        }
-
-        @Override
-        String nameOf(String group) {
-            return "group '" + group + "' of node " + id;
-        }
-
-        @Override
-        String wayOut() {
-            return "leave the data directory in place, since the other groups need it. Remove this member from"
-                    + " this group with changeMembers on another host;"
-                    + " then join(group) gives this host a new replica"
-                    + (eachGroup.isPresent() ? "" : ManualStarts.HERE);
         }
 
         /**
@@ -368,8 +361,7 @@ public final class RaftGroups implements AutoCloseable {
          * @throws java.io.UncheckedIOException if the node can't listen on its address
          */
         public RaftGroups open() {
-            Map<NodeId, HostAndPort> members = checkedMembers();
-            return new RaftGroups(GroupsHost.open(this, members));
+            return new RaftGroups(GroupsHost.open(description, member -> new RaftGroup<>(member)));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.port.transport.GroupNames;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +53,6 @@ public final class RaftGroupsClient implements AutoCloseable {
         synchronized (this) {
             isClosed = true;
         }
-        RaftGroup.closeUninterrupted(parts::close);
+        Uninterrupted.close(parts::close);
     }
 }

@@ -71,6 +71,7 @@ class ArchitectureTest {
     private static final String MEMORY = INTERNAL + ".memory";
     private static final String ASSEMBLY = INTERNAL + ".assembly";
     private static final String METRICS = INTERNAL + ".group.metrics";
+    private static final String NEWS = INTERNAL + ".group.news";
     private static final String READS = INTERNAL + ".group.reads";
     private static final String WORKERS = INTERNAL + ".group.workers";
     private static final String CATALOG = INTERNAL + ".hosts.catalog";
@@ -197,7 +198,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule PLACEMENT_KNOWS_NO_CLIENT =
-            ours(PLACEMENT, CORE, PORT, HEALTH, HOSTED, NODE, CATALOG, STORAGE, NETWORK, ASSEMBLY, PLACEMENT);
+            ours(PLACEMENT, CORE, PORT, HEALTH, HOSTED, NODE, CATALOG, STORAGE, NETWORK, ASSEMBLY, NEWS, PLACEMENT);
 
     @ArchTest
     static final ArchRule MEMBERS_KNOW_NO_NODE = ours(MEMBERS, CORE, PORT, MEMBERS);
@@ -276,10 +277,34 @@ class ArchitectureTest {
             ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, PEERS, STORAGE, NETWORK, MEMORY, MEMBERS, HEAP, TLS,
             ASSEMBLY);
 
-    /** That package is for applications. */
+    /**
+     * That package is for applications. An engine uses only the interfaces that they implement, and never its front.
+     * {@code LocalGroup} is no engine: it uses a group as an application does.
+     */
     @ArchTest
-    static final ArchRule NO_ROOM_KNOWS_THE_FRONT_DOOR =
-            noClasses().that().resideInAPackage(ROOT + ".*..").should().dependOnClassesThat(resideInAPackage(ROOT));
+    static final ArchRule NO_ROOM_KNOWS_THE_FRONT_DOOR = noClasses()
+            .that(resideInAPackage(ROOT + ".*..").and(not(nameMatching(".*[.](LocalGroup|NodeBuilderAccess)"))))
+            .should()
+            .dependOnClassesThat(resideInAPackage(ROOT)
+                    .and(not(nameMatching(
+                            ".*[.](ReplicatedState|CopyOnWriteState([$]View)?|Queryable|LeadershipListener)"))));
+
+    @ArchTest
+    static final ArchRule GROUP_IS_LAYERED = layered(
+            INTERNAL + ".group",
+            ".metrics",
+            ".reads",
+            ".verify",
+            ".workers",
+            ".adapter",
+            ".settings",
+            ".replica",
+            ".calls",
+            ".news",
+            "");
+
+    @ArchTest
+    static final ArchRule HOSTS_ARE_LAYERED = layered(INTERNAL + ".hosts", ".catalog", ".placement", ".backup", "");
 
     @ArchTest
     static final ArchRule ONLY_THE_NETWORK_KNOWS_NETTY_AND_PROTOBUF = noClasses()

@@ -11,7 +11,7 @@ class BatchedCompletionsTest {
     @Test
     void everyLoopOfAHostHoldsItsCompletionsUntilItsTurnIsOver() throws Exception {
         try (NetworkThreads threads = NetworkThreads.create("test", 4)) {
-            Executor answers = RaftGroups.builder("n1").answers(threads, action -> {}, Runnable::run);
+            Executor answers = RaftGroups.builder("n1").description().answers(threads, action -> {}, Runnable::run);
             for (int group = 0; group < 4; group++) {
                 CompletableFuture<String> first = new CompletableFuture<>();
                 CompletableFuture<Boolean> completed = new CompletableFuture<>();

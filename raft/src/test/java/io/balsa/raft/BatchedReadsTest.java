@@ -245,9 +245,10 @@ class BatchedReadsTest extends GroupFixture {
 
     @Test
     void onlyTheDefaultExecutorGetsResultsTogether() {
-        assertThat(alone().batchesAnswers()).isTrue();
-        assertThat(alone().executor(Runnable::run).batchesAnswers()).isFalse();
-        assertThat(alone().quickContinuations().batchesAnswers()).isFalse();
+        assertThat(alone().description().batchesAnswers()).isTrue();
+        assertThat(alone().executor(Runnable::run).description().batchesAnswers())
+                .isFalse();
+        assertThat(alone().quickContinuations().description().batchesAnswers()).isFalse();
     }
 
     private static List<CompletableFuture<Integer>> linearizableReads(RaftGroup<?> group) {

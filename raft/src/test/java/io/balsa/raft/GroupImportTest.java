@@ -76,7 +76,7 @@ class GroupImportTest extends GroupFixture {
                             .heartbeatInterval(Duration.ofMillis(50))
                             .handoverTimeout(Duration.ZERO))
                     .state(FirstBytes::new);
-            builder.transport = Holding::new;
+            builder.settings.transport = Holding::new;
             builder.settings.clock = clock;
             all.add(start(builder));
         }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.group.calls.GroupCalls;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.network.connection.Tls;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.group.replica.GroupMachine;
 import io.balsa.raft.internal.group.verify.VerifiedMachine;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;

@@ -58,7 +58,7 @@ class GrowthWithoutJoinTest extends GroupFixture {
     void aMemberRejectsThemAsSoonAsItsPortIsOpen() throws Exception {
         List<RaftGroup<Words>> others = startNewNodes();
         RaftGroup.Builder<Words> first = builder("n1");
-        first.transport = network -> new ForwardingTransport(network) {
+        first.settings.transport = network -> new ForwardingTransport(network) {
             @Override
             public void start(Receiver receiver) {
                 super.start(receiver);
@@ -98,7 +98,7 @@ class GrowthWithoutJoinTest extends GroupFixture {
     void onceAddedTheyJoinInsteadOfElectingALeaderOfTheirOwn() throws Exception {
         AtomicBoolean isCut = new AtomicBoolean(true);
         RaftGroup.Builder<Words> builder = builder("n1");
-        builder.transport = network -> new CutTransport(network, peer -> isCut.get());
+        builder.settings.transport = network -> new CutTransport(network, peer -> isCut.get());
         RaftGroup<Words> first = start(builder);
         for (String id : List.of("n2", "n3")) {
             get(first.changeMembers(new MembershipChange.AddLearner(NodeId.of(id), members.addresses.get(id))));

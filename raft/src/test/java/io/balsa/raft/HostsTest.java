@@ -429,7 +429,7 @@ class HostsTest {
         for (String id : List.of("n1", "n2")) {
             // Without eachGroup, a removed replica keeps running.
             replicas.add(open(id, List.of("n1", "n2"), builder -> {
-                        builder.eachGroup = Optional.empty();
+                        builder.description().eachGroup = Optional.empty();
                         return builder;
                     })
                     .start("a", Words::new));

@@ -3,8 +3,8 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.group.news.LeaderPriorities;
 import io.balsa.raft.internal.hosts.placement.LeaderBalance;
-import io.balsa.raft.internal.hosts.placement.LeaderPriorities;
 import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.MemberMessages;

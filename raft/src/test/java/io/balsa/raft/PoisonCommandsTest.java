@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.group.news.ApplicationVersions;
 import io.balsa.raft.internal.network.peer.NettyTransport;
 import io.balsa.raft.internal.network.peer.RecordingReceiver;
 import io.balsa.raft.internal.peers.HostAndPort;

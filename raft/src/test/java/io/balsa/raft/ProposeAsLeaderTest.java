@@ -80,7 +80,7 @@ class ProposeAsLeaderTest extends GroupFixture {
         List<RaftGroup<M>> groups = new ArrayList<>();
         for (String id : ids) {
             RaftGroup.Builder<M> builder = state.apply(members.withoutHandover(id, data));
-            builder.transport = transport ->
+            builder.settings.transport = transport ->
                     new CutTransport(transport, peer -> cutOff.contains(peer) || cutOff.contains(NodeId.of(id)));
             groups.add(start(builder));
         }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.group.calls.GroupCalls;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.network.connection.Tls;

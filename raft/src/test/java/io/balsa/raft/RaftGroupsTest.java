@@ -4,6 +4,7 @@ import static io.balsa.raft.Words.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.internal.hosts.HostSettings;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.storage.directory.DataDirectory;
 import io.balsa.raft.internal.storage.store.StoreDirectory;
@@ -121,7 +122,7 @@ class RaftGroupsTest {
         RaftGroups host = open("n1");
         host.start("teas", Words::new);
         Path teas = data.resolve("n1").resolve("group-teas");
-        Supplier<DataDirectory> command = () -> DataDirectory.open(teas, RaftGroups.Builder.CLUSTER_ID, host.id());
+        Supplier<DataDirectory> command = () -> DataDirectory.open(teas, HostSettings.CLUSTER_ID, host.id());
 
         assertThatThrownBy(command::get).hasMessageContaining("in use by the host of its group");
 

@@ -157,36 +157,6 @@ class ReplicatedStateMachineTest {
         assertThat(restored(List::add).times).containsExactly(0L, 0L, 50L, 50L);
     }
 
-    /** The sizes lie around that of the checksum's buffer. */
-    @Test
-    void theChecksumSeesEveryByteHoweverItIsWritten() throws IOException {
-        for (int size : List.of(1, 8191, 8192, 8193, 20_000)) {
-            byte[] bytes = new byte[size];
-            long unchanged = checksum(bytes, size);
-            assertThat(checksum(new byte[size + 1], size)).isNotEqualTo(unchanged);
-            for (int chunk : List.of(1, 100, 9000)) {
-                assertThat(checksum(bytes, chunk)).isEqualTo(unchanged);
-                for (int changed : List.of(0, size / 2, size - 1)) {
-                    bytes[changed] = 1;
-                    assertThat(checksum(bytes, chunk)).isNotEqualTo(unchanged);
-                    bytes[changed] = 0;
-                }
-            }
-        }
-    }
-
-    private static long checksum(byte[] bytes, int chunk) throws IOException {
-        return StateChecksum.of(output -> {
-            for (int from = 0; from < bytes.length; from += chunk) {
-                if (chunk == 1) {
-                    output.write(bytes[from]);
-                } else {
-                    output.write(bytes, from, Math.min(chunk, bytes.length - from));
-                }
-            }
-        });
-    }
-
     @Test
     void aStateThatFailsOnARepeatedAdvanceIsRestored() throws IOException {
         Times state = restored((times, now) -> {

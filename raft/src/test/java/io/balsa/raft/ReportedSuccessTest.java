@@ -14,6 +14,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.engine.MemberChanges;
+import io.balsa.raft.internal.group.settings.GroupMemberCommands;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;

@@ -1,5 +1,7 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
+import io.balsa.raft.internal.storage.encryption.EncryptionKeyAccess;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -14,19 +16,22 @@ import javax.crypto.spec.SecretKeySpec;
  * is stored beside the data and shown in messages, and tells nothing about the key. Immutable.
  */
 public final class EncryptionKey {
-    /** The number of bytes of an id. */
-    static final int ID_BYTES = 4;
 
     private static final Pattern DIGITS = Pattern.compile("[0-9A-Fa-f]{64}");
     private static final String DERIVATION = "HmacSHA256";
     private static final String CIPHER = "AES";
+
+    static {
+        EncryptionKeyAccess.register(EncryptionKey::derive);
+    }
 
     private final byte[] secret;
     private final String id;
 
     private EncryptionKey(byte[] secret) {
         this.secret = secret;
-        this.id = HexFormat.of().formatHex(Arrays.copyOf(hmac("balsa key id", new byte[0], ""), ID_BYTES));
+        this.id = HexFormat.of()
+                .formatHex(Arrays.copyOf(hmac("balsa key id", new byte[0], ""), DataEncryption.KEY_ID_BYTES));
     }
 
     /**
@@ -57,7 +62,7 @@ public final class EncryptionKey {
      * @param salt random, so that each derived key is new; always of the same length for one purpose
      * @param clusterId the data of another cluster can't be decrypted
      */
-    SecretKeySpec derive(String purpose, byte[] salt, String clusterId) {
+    private SecretKeySpec derive(String purpose, byte[] salt, String clusterId) {
         return new SecretKeySpec(hmac(purpose, salt, clusterId), CIPHER);
     }
 

@@ -42,19 +42,4 @@ public record EncryptionKeys(Optional<EncryptionKey> current, List<EncryptionKey
                 Optional.of(EncryptionKey.parse(current)),
                 Stream.of(earlier).map(EncryptionKey::parse).toList());
     }
-
-    /** The key with an id. Empty if it is not one of these. */
-    Optional<EncryptionKey> find(String id) {
-        return all().filter(key -> key.id().equals(id)).findFirst();
-    }
-
-    private Stream<EncryptionKey> all() {
-        return Stream.concat(current.stream(), earlier.stream());
-    }
-
-    /** The same keys, of which another one encrypts new data; none if there is no key with this id. */
-    EncryptionKeys withCurrent(String id) {
-        return new EncryptionKeys(
-                find(id), all().filter(key -> !key.id().equals(id)).toList());
-    }
 }

@@ -1,7 +1,7 @@
 package io.balsa.testing;
 
-import io.balsa.raft.LocalGroup;
 import io.balsa.raft.RaftGroup;
+import io.balsa.raft.internal.local.LocalGroup;
 import java.util.function.Function;
 
 /**

@@ -10,6 +10,7 @@ import io.balsa.raft.internal.port.MemberCommands;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.internal.storage.metadata.OwnListEntry;
 import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.Transport;
 import io.balsa.raft.storage.EncryptionKeys;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,6 +55,11 @@ public final class NodeSettings {
     public boolean quickContinuations;
 
     public boolean snapshotsOnClose = true;
+
+    /** Empty for as many client connections as fit into the memory budget. */
+    public OptionalInt maxConnections = OptionalInt.empty();
+    /** A test may change the connections to the other members. */
+    public UnaryOperator<Transport> transport = UnaryOperator.identity();
 
     private final Map<NodeId, String> members = new TreeMap<>();
     private final Set<NodeId> workers = new TreeSet<>();

@@ -91,4 +91,12 @@ public final class Uninterrupted {
     public static void run(String threadName, Runnable action, long timeoutNanos) {
         await(CompletableFuture.runAsync(action, task -> ThreadShortage.startThread(threadName, task)), timeoutNanos);
     }
+
+    /** An interrupt that came earlier must not skip the waits: the application closes its own resources next. */
+    public static void close(Runnable close) {
+        call(() -> {
+            close.run();
+            return null;
+        });
+    }
 }

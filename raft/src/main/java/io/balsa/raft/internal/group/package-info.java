@@ -1,5 +1,5 @@
 /**
- * What a group adds to a node: batched {@code reads}, the {@code workers} that run application code, the comparison of
- * replicas ({@code verify}), and {@code metrics}.
+ * What a group adds to a node. {@code GroupAssembly} creates a {@code RunningMember} from the subpackages, and {@code
+ * SoleGroup} gives it a node of its own.
  */
 package io.balsa.raft.internal.group;

@@ -1,5 +1,6 @@
 /**
- * Many groups in one process: which groups exist ({@code catalog}), where they bootstrap and lead ({@code placement}),
- * and their {@code backup}.
+ * Many groups in one process. Begin with {@code GroupsHost}, which opens what they share, and {@code ReplicaLifeCycle},
+ * which starts each replica. Below them are the {@code catalog} of groups, their {@code placement} and their {@code
+ * backup}.
  */
 package io.balsa.raft.internal.hosts;

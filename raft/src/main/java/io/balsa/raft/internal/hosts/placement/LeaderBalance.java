@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.hosts.placement;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.group.news.LeaderPriorities;
 import io.balsa.raft.internal.hosts.catalog.Incarnation;
 import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;

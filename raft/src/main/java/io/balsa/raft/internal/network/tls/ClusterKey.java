@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.network.tls;
 
-import io.balsa.raft.tls.PemFiles;
 import io.balsa.raft.tls.TlsFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;

@@ -1,5 +1,5 @@
 /**
  * Holds the snapshot of an application's state in memory while the heap allows it, and streams it to the disk beyond
- * that. Begin with {@code SpillingOutput}; {@code ReplicatedStateMachine} writes to it. Not exported.
+ * that. Begin with {@code SpillingOutput}; {@code StateAdapter} writes to it. Not exported.
  */
 package io.balsa.raft.internal.state.spill;

@@ -1,10 +1,10 @@
 package io.balsa.raft.internal.storage.backup;
 
 import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import io.balsa.raft.internal.storage.encryption.EncryptedOutput;
 import io.balsa.raft.internal.storage.snapshot.SnapshotFormat;
 import io.balsa.raft.internal.storage.store.CheckpointBackup;
-import io.balsa.raft.storage.DataEncryption;
 import io.balsa.raft.storage.EncryptionKeys;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;

@@ -5,7 +5,6 @@ import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
 import io.balsa.raft.internal.storage.files.Crc32c;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataEncryption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.storage.encryption;
 
 import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
-import io.balsa.raft.storage.DataEncryption;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

@@ -6,7 +6,6 @@ import io.balsa.raft.internal.core.Entries;
 import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.port.storage.EntryBytes;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataEncryption;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

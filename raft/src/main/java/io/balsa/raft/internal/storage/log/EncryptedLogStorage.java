@@ -6,9 +6,9 @@ import io.balsa.raft.internal.core.InvariantViolation;
 import io.balsa.raft.internal.port.storage.EntryBytes;
 import io.balsa.raft.internal.port.storage.GroupLogs;
 import io.balsa.raft.internal.port.storage.LogStorage;
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import io.balsa.raft.internal.storage.encryption.EntryCipher;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataEncryption;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.storage.snapshot;
 
 import io.balsa.raft.internal.port.storage.SnapshotDamagedException;
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import io.balsa.raft.internal.storage.encryption.EncryptedFile;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataEncryption;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

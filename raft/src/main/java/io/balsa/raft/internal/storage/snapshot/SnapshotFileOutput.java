@@ -1,11 +1,11 @@
 package io.balsa.raft.internal.storage.snapshot;
 
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import io.balsa.raft.internal.storage.encryption.EncryptedOutput;
 import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.PrivateFiles;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataEncryption;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.balsa.raft.internal.storage.snapshot;
 
 import io.balsa.raft.internal.port.storage.DamagedRecordException;
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import io.balsa.raft.internal.storage.encryption.EncryptedFile;
+import io.balsa.raft.internal.storage.encryption.KeyUses;
 import io.balsa.raft.internal.storage.files.Damage;
 import io.balsa.raft.internal.storage.log.SegmentedLogStorage;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DataEncryption;
-import io.balsa.raft.storage.KeyUses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.tls.PemFiles;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.raft.tls.TlsOptions;
 import java.io.IOException;

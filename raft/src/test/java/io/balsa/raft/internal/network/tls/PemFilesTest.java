@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.balsa.raft.tls.PemFiles;
 import io.balsa.testrules.ProviderJvm;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -2,7 +2,6 @@ package io.balsa.raft.internal.network.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.storage.snapshot;
 
 import io.balsa.raft.internal.storage.Encryptions;
-import io.balsa.raft.storage.DataEncryption;
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.internal.core.SnapshotDescription;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
-import io.balsa.raft.storage.DataEncryption;
+import io.balsa.raft.internal.storage.encryption.DataEncryption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

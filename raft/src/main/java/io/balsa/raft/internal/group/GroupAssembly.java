@@ -1,0 +1,257 @@
+package io.balsa.raft.internal.group;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.group.calls.GroupCalls;
+import io.balsa.raft.internal.group.calls.GroupPort;
+import io.balsa.raft.internal.group.news.GroupPeers;
+import io.balsa.raft.internal.group.reads.ConcurrentReads;
+import io.balsa.raft.internal.group.reads.FunctionReads;
+import io.balsa.raft.internal.group.replica.CommandValidation;
+import io.balsa.raft.internal.group.replica.GroupMachine;
+import io.balsa.raft.internal.group.replica.GroupQueries;
+import io.balsa.raft.internal.group.replica.LeaderListeners;
+import io.balsa.raft.internal.group.replica.Replica;
+import io.balsa.raft.internal.group.replica.RunningQueries;
+import io.balsa.raft.internal.group.settings.GroupMemberCommands;
+import io.balsa.raft.internal.group.settings.GroupSettings;
+import io.balsa.raft.internal.group.verify.GroupMarkers;
+import io.balsa.raft.internal.group.verify.LocalReplica;
+import io.balsa.raft.internal.group.verify.Verifier;
+import io.balsa.raft.internal.health.Activities;
+import io.balsa.raft.internal.health.Part;
+import io.balsa.raft.internal.health.Vitals;
+import io.balsa.raft.internal.node.RaftNode;
+import io.balsa.raft.internal.platform.threads.TaskRunner;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.storage.LogStorage;
+import io.balsa.raft.internal.port.storage.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.CloseBudget;
+import io.balsa.raft.internal.state.hosted.Divergence;
+import io.balsa.raft.internal.state.hosted.HostHeartbeats;
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** Creates a {@link RunningMember} around a node. The owner of the node chooses its storage and connections. */
+public final class GroupAssembly<M> {
+    /** A quick state is applied on the thread that also sends heartbeats. */
+    private static final Duration MAX_QUICK_HOLD = Duration.ofMillis(100);
+
+    private final GroupSettings description;
+    private final GroupPort port;
+    private final String group;
+    private final GroupCalls calls;
+    private final RunningQueries queries = new RunningQueries();
+    private final LeaderListeners leaders;
+    private final GroupMachine machine;
+    private final LocalReplica verified;
+    private final OpenParts parts;
+    private final Replica<M> replica;
+    private final String name;
+    private final Activities activities = new Activities();
+
+    /**
+     * @param group the name under which the other members know the group
+     * @param parts closes the calls. They are added before the node, so they are closed after it: answers that the node
+     *     still gives reach the application
+     * @param member this replica's id in the group, which is not its name after it has rejoined
+     */
+    public GroupAssembly(
+            GroupSettings description,
+            NodeId member,
+            Optional<Path> directory,
+            GroupPort port,
+            String group,
+            Replica<M> replica,
+            OpenParts parts) {
+        this.description = description;
+        this.port = port;
+        this.group = group;
+        this.calls = parts.keep("calls", new GroupCalls(port, group, this::divergence));
+        this.leaders = new LeaderListeners(member, port.executor(), activities);
+        parts.keep("listeners", leaders::close);
+        this.name = description.nameOf(group);
+        this.verified = new LocalReplica(
+                new LocalReplica.Settings(
+                        member,
+                        name,
+                        directory,
+                        LocalReplica.balsaVersion() + " with application version " + description.applicationVersion
+                                + (replica.store().isPresent() ? " on disk" : " in memory"),
+                        description.hasQuickState ? MAX_QUICK_HOLD : LocalReplica.MAX_HOLD,
+                        description.wayOut()),
+                replica::verifiable);
+        if (replica.store().isEmpty()) {
+            // Closing a store waits for its digest anyway.
+            parts.keep("digest", verified::awaitEnd);
+        }
+        this.machine = new GroupMachine(name, description, replica, queries, leaders, activities, verified);
+        this.parts = parts;
+        this.replica = replica;
+    }
+
+    private Optional<String> divergence() {
+        return verified.divergence()
+                .filter(Divergence::isOutvoted)
+                .map(found -> name + " serves no reads, so read on another member: " + found.problem());
+    }
+
+    /** Present also if no state has a majority. */
+    public Optional<String> divergenceProblem() {
+        return verified.divergence().map(found -> name + " has diverged: " + found.problem());
+    }
+
+    /** Loads the state from its latest snapshot, as a node's start does, and closes it if it is on disk. */
+    public void load(LogStorage log, SnapshotStorage snapshots) throws IOException {
+        try (SnapshotStorage opened = machine.open(log, snapshots);
+                InputStream state = opened.read(opened.latest().orElseThrow())) {
+            machine.restore(state);
+        }
+    }
+
+    /** Runs an action, which may block, once the application has executed a command. */
+    public void whenServed(Runnable action) {
+        CompletableFuture<?> unused = machine.served.thenRunAsync(action, port.executor());
+    }
+
+    /** Fails the calls in flight, and all later ones. */
+    public void failCalls(String reason) {
+        calls.end(reason);
+    }
+
+    /** Notes that the whole host closes; see {@link LeaderListeners#beginToClose}. */
+    public void beginToClose() {
+        machine.closeWithin(port.closeBudget());
+        leaders.beginToClose();
+    }
+
+    /** See {@link LeaderListeners#onMembersApplied}. */
+    public void onMembersApplied(Runnable listener) {
+        leaders.onMembersApplied(listener);
+    }
+
+    /** The members as of the last applied entry. */
+    public Configuration appliedMembers() {
+        return leaders.appliedMembers();
+    }
+
+    /** @param hosting adds what a host of many groups gives the node */
+    public RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options, UnaryOperator<TaskRunner> hosting) {
+        return node.options(options)
+                .wrapDutyRunner(ofNode -> hosting.apply(port.states().beside(ofNode, description.hasQuickState)))
+                .executor(port.executor())
+                .clientAddress(port.address())
+                .stateMachine(machine)
+                .monitor(port.monitor())
+                .memberCommands(new GroupMemberCommands())
+                .onRoleChange(leaders);
+    }
+
+    /**
+     * Starts to serve the group.
+     *
+     * @param node a node that is already started
+     * @param heartbeats empty if the group never sleeps
+     * @param hosting adds the requests that a host of many groups serves
+     * @param close closes everything
+     */
+    public RunningMember<M> begin(
+            RaftNode node,
+            RaftOptions options,
+            GroupPeers peers,
+            Optional<HostHeartbeats.Replica> heartbeats,
+            UnaryOperator<RaftService> hosting,
+            Runnable close) {
+        FunctionReads<M> reads = new FunctionReads<>(
+                calls.readClient(),
+                machine.batches(),
+                replica.state(),
+                concurrentReads(options),
+                port.batchAlarms(),
+                options.maxPendingReads());
+        parts.keep("handover", peers.priorities().add(group, node, options.electionPriority(), heartbeats));
+        // The group may have fallen asleep while its members computed their digests.
+        heartbeats.ifPresent(sleeper -> verified.onDivergence(sleeper::disturb));
+        Verifier verifier = parts.keep(
+                "verifier",
+                Verifier.start(node, verified, peers.transports().memberMessages(), group, new GroupMarkers(node)));
+        RaftService service = hosting.apply(verifier.before(node));
+        Optional<CommandValidation> validation = validationBefore(service, options);
+        node.followLeadership((bound, token) -> {
+            // The calls come first, so that they know a token before a listener gets it.
+            calls.leadershipChanged(validation.isPresent() ? validation.get().leadershipChanged(bound) : bound, token);
+            leaders.leadershipChanged(token);
+        });
+        RaftService validated =
+                validation.map(present -> unlessHung(present, node, options)).orElse(service);
+        port.clients()
+                .begin(
+                        group,
+                        new GroupQueries<>(
+                                validated, reads, queries, replica, options.maxCommandBytes(), port.timer()));
+        // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
+        parts.keep("commands", () -> calls.drain(description.requestTimeout));
+        parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
+        GroupFacts facts = new GroupFacts(group, port.tls().context(), parts, port.monitor());
+        return new RunningMember<>(
+                name,
+                node,
+                facts,
+                calls,
+                reads,
+                replica,
+                leaders,
+                peers.versions(),
+                timeout -> verifier.verify(timeout, port.executor()),
+                description.requestTimeout,
+                () -> {
+                    machine.closeWithin(new CloseBudget());
+                    close.run();
+                });
+    }
+
+    private Optional<ConcurrentReads<M>> concurrentReads(RaftOptions options) {
+        if (!machine.allowsConcurrentReads()) {
+            return Optional.empty();
+        }
+        Predicate<Consumer<M>> withStore = read ->
+                replica.store().orElseThrow().test(store -> activities.run(Part.READ, false, () -> read.accept(store)));
+        return Optional.of(parts.keep(
+                "reads",
+                new ConcurrentReads<>(
+                        port.reads(), withStore, port.answers(), port.timer(), options.maxPendingReads())));
+    }
+
+    /** A follower whose validator hangs must still direct clients to the leader, which validates their commands itself. */
+    private RaftService unlessHung(RaftService validation, RaftNode node, RaftOptions options) {
+        long toleranceNanos = Vitals.toleranceNanos(options.electionTimeout());
+        return request -> request instanceof ClientRequest.Propose
+                        && activities.nanosIn(Part.VALIDATOR) >= toleranceNanos
+                        && node.status().role() != Role.LEADER
+                ? CompletableFuture.completedFuture(new ClientResponse.NotLeader(node.leader()))
+                : validation.submit(request);
+    }
+
+    private Optional<CommandValidation> validationBefore(RaftService service, RaftOptions options) {
+        return description.validator.map(validator -> parts.keep(
+                "validator",
+                CommandValidation.before(
+                        service,
+                        command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
+                        options,
+                        port.states().newSlot(),
+                        activities.probe())));
+    }
+}

@@ -1,0 +1,230 @@
+package io.balsa.raft.internal.group.replica;
+
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.health.ValidatorProbe;
+import io.balsa.raft.internal.platform.threads.Task;
+import io.balsa.raft.internal.platform.threads.TaskSlot;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientResponse;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Lets the application reject commands before they reach the node. It is application code, so it runs on a thread of its own, and the commands keep
+ * their order. Thread-safe.
+ */
+public final class CommandValidation implements RaftService, Task, AutoCloseable {
+    private static final long CLOSE_MILLIS = 30_000;
+    private static final ClientResponse CLOSED = new ClientResponse.Unavailable("the node was closed");
+
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final ClientResponse LEADERSHIP_ENDED = new ClientResponse.NotLeader(Optional.empty());
+
+    /** @param next the node, or the service of the leadership to which the command is bound */
+    private record Pending(
+            ClientRequest.Propose command,
+            RaftService next,
+            CompletableFuture<ClientResponse> response,
+            long queuedNanos) {}
+
+    private record Probe(byte[] payload, long leaderNanos) {}
+
+    private final Log logger = Log.ofReplica(CommandValidation.class);
+    private final RaftService node;
+    private final Consumer<byte[]> validator;
+    private final RaftOptions options;
+    private final TaskSlot slot;
+    private final ValidatorProbe probes;
+    private final AtomicReference<Probe> nextProbe = new AtomicReference<>();
+    private long probeDueNanos = System.nanoTime();
+
+    // The last command whose validation was slow, and its verdict. Its client has probably sent copies meanwhile.
+    private byte[] slowCommand = new byte[0];
+    private Optional<ClientResponse> slowRejection = Optional.empty();
+
+    // Guarded by this.
+    private final Queue<Pending> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    private boolean isClosed;
+
+    /** The service of the member's current leadership; null if it has none. */
+    private RaftService leadership;
+
+    /** The command in the validator, until it is passed on; otherwise null. */
+    private Pending current;
+
+    private CommandValidation(
+            RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
+        this.node = node;
+        this.validator = validator;
+        this.options = options;
+        this.slot = slot;
+        this.probes = probes;
+    }
+
+    public static CommandValidation before(
+            RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
+        CommandValidation validation = new CommandValidation(node, validator, options, slot, probes);
+        slot.start(validation, failure -> validation.logger.error("commands can't be validated any more", failure));
+        probes.attach((payload, leaderNanos) -> {
+            validation.nextProbe.set(new Probe(payload, leaderNanos));
+            slot.signal();
+        });
+        return validation;
+    }
+
+    @Override
+    public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+        return submit(request, node);
+    }
+
+    /**
+     * Rejects the commands of a leadership that has ended, which a slow validator would leave in doubt.
+     *
+     * @param ofLeadership the service of the next leadership; null if there is none
+     * @return that service behind the validator, or null
+     */
+    public RaftService leadershipChanged(RaftService ofLeadership) {
+        List<Pending> lapsed;
+        synchronized (this) {
+            leadership = ofLeadership;
+            lapsed = Stream.concat(Stream.ofNullable(current), queue.stream())
+                    .filter(pending -> !pending.next().equals(node))
+                    .toList();
+        }
+        lapsed.forEach(pending -> pending.response().complete(LEADERSHIP_ENDED));
+        return ofLeadership == null ? null : request -> submit(request, ofLeadership);
+    }
+
+    private CompletableFuture<ClientResponse> submit(ClientRequest request, RaftService next) {
+        if (!(request instanceof ClientRequest.Propose command)
+                || SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes()) {
+            return next.submit(request);
+        }
+        Pending pending = new Pending(command, next, new CompletableFuture<>(), System.nanoTime());
+        synchronized (this) {
+            if (isClosed) {
+                return CompletableFuture.completedFuture(CLOSED);
+            }
+            if (!next.equals(node) && !next.equals(leadership)) {
+                return CompletableFuture.completedFuture(LEADERSHIP_ENDED);
+            }
+            if (queue.size() >= options.maxPendingProposals() || queuedBytes >= options.maxUncommittedBytes()) {
+                return CompletableFuture.completedFuture(new ClientResponse.Busy(
+                        "too many commands wait for the validator (maxPendingProposals, maxUncommittedBytes)"));
+            }
+            queue.add(pending);
+            queuedBytes += command.command().length;
+        }
+        slot.signal();
+        return pending.response();
+    }
+
+    private synchronized Pending next() {
+        Pending pending = queue.poll();
+        queuedBytes -= pending == null ? 0 : pending.command().command().length;
+        current = pending;
+        return pending;
+    }
+
+    @Override
+    public int doWork() {
+        probe();
+        Pending pending = next();
+        if (pending == null) {
+            return 0;
+        }
+        if (pending.response().isDone()) {
+            return 1;
+        }
+        long startNanos = System.nanoTime();
+        byte[] payload = pending.command().command();
+        boolean isCopy = SessionCommand.areCopies(payload, slowCommand);
+        Optional<ClientResponse> rejection = isCopy ? slowRejection : validate(payload);
+        long endNanos = System.nanoTime();
+        if (endNanos - startNanos >= SLOW_NANOS) {
+            slowCommand = payload;
+            slowRejection = rejection;
+        }
+        synchronized (this) {
+            current = null;
+        }
+        if (rejection.isPresent()) {
+            pending.response().complete(rejection.get());
+        } else {
+            CompletableFuture<?> unused = pending.next()
+                    .submit(pending.command())
+                    .thenAccept(response -> {
+                        if (!isCopy && response instanceof ClientResponse.Applied applied) {
+                            probes.validated(applied.index(), endNanos - startNanos, endNanos - pending.queuedNanos());
+                        }
+                        pending.response().complete(response);
+                    });
+        }
+        return 1;
+    }
+
+    /** Probes take at most a quarter of the time, since this member's own commands wait for them. */
+    private void probe() {
+        Probe probe = nextProbe.getAndSet(null);
+        if (probe != null && System.nanoTime() - probeDueNanos >= 0) {
+            long startNanos = System.nanoTime();
+            boolean isValid = validate(probe.payload()).isEmpty();
+            long nanos = System.nanoTime() - startNanos;
+            // A validator that fails quickly would make a worse leader.
+            probes.compared(isValid ? nanos : Long.MAX_VALUE, probe.leaderNanos());
+            probeDueNanos = startNanos + 4 * nanos;
+        }
+    }
+
+    private Optional<ClientResponse> validate(byte[] payload) {
+        try {
+            byte[] command = SessionCommand.applicationCommand(payload);
+            if (command != null) {
+                validator.accept(command);
+            }
+            return Optional.empty();
+        } catch (Throwable failure) {
+            // A poison command may cause an error too, such as a stack overflow.
+            return Optional.of(new ClientResponse.Invalid("the validator rejected it: " + failure));
+        }
+    }
+
+    @Override
+    public long idleNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void onClose() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        for (Pending pending = next(); pending != null; pending = next()) {
+            pending.response().complete(CLOSED);
+        }
+    }
+
+    /** Waits for the validator as a node waits for its state. */
+    @Override
+    public void close() {
+        slot.stop();
+        onClose();
+        try {
+            slot.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -58,7 +58,7 @@ final class HeldCluster implements AutoCloseable {
     private CoordinationNode.Builder describe(CoordinationNode.Builder node) {
         String id = CoordinationNodeAccess.description(node).settings.id.value();
         Set<String> keys = arrived.computeIfAbsent(id, any -> ConcurrentHashMap.newKeySet());
-        CoordinationNodeAccess.description(node).transport = transport -> new Holding(id, transport);
+        CoordinationNodeAccess.description(node).settings.transport = transport -> new Holding(id, transport);
         return CoordinationNodeAccess.clientService(
                 node.electionTimeout(Duration.ofSeconds(5)), service -> new Noting(service, keys));
     }

@@ -1,5 +1,7 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.raft.NodeBuilder;
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
@@ -7,6 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.HeapBounds;
 import io.balsa.raft.internal.assembly.NodeMemory;
 import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.group.settings.NodeBuilderAccess;
 import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.node.CompactionPolicy;
@@ -19,9 +22,6 @@ import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.Verification;
-import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.tls.InsecureMode;
-import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.assembly.NodeAssembly;
@@ -32,13 +32,11 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.tracing.NodeTracing;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -283,63 +281,23 @@ public final class CoordinationNode implements AutoCloseable {
     }
 
     /** Describes a node and starts it. */
-    public static final class Builder {
+    public static final class Builder extends NodeBuilder<Builder> implements ReleasedNodeSettings {
         private final NodeDescription description;
 
         private Builder(String nodeId) {
-            description = new NodeDescription(nodeId);
+            super(nodeId, "balsa");
+            description = new NodeDescription(NodeBuilderAccess.settingsOf(this));
         }
 
-        /**
-         * Adds a member of the cluster. Call it once for each member, also for this node. Each member has its own name and address.
-         *
-         * <p>At the first start, these are the founders of the cluster. Later, the data of the node say who the members are, and this list only
-         * where to find them. If it differs, the node logs a warning, unless {@link #followMemberList} is set.
-         *
-         * @param address the address for other members, as {@code host:port}
-         * @throws IllegalArgumentException if the same name was added with another address
-         */
-        public Builder member(String nodeId, String address) {
-            description.settings.addMember(nodeId, address);
-            return this;
-        }
-
-        /**
-         * Sets the metadata of a listed member, which {@link CoordinationNode#metadata} and the operators' tools show. It is not
-         * replicated, so give every node that of all members. With the key {@code zone}, health warns if the loss of one zone would cost the quorum.
-         */
-        public Builder metadata(String nodeId, Map<String, String> metadata) {
-            description.settings.setMetadata(nodeId, metadata);
-            return this;
-        }
-
-        /**
-         * Starts a new member of an existing cluster. The node waits until the cluster adds it as a learner. Name the
-         * members of the cluster and this node. After the node was added, this has no effect.
-         */
-        public Builder join() {
-            description.settings.joining = true;
-            return this;
-        }
-
-        /**
-         * Like {@link #member}, for a worker: a member that replicates the state and serves its application, but never votes. List it on all
-         * nodes. The leader adds it as a learner once it runs, so it counts neither for the bootstrap nor for the quorum. Changing the role of an
-         * existing member takes {@link #followMemberList}.
-         *
-         * @throws IllegalArgumentException if the same name was added with another address or role
-         */
+        /** Like {@link RaftGroup.Builder#worker}: adds a member that serves its application, but never votes. */
         public Builder worker(String nodeId, String address) {
             description.settings.addWorker(nodeId, address);
             return this;
         }
 
         /**
-         * Makes the membership follow the {@link #member} list: edit it, and restart the nodes one at a time. Set it on all nodes. Default: off.
-         *
-         * <p>The leader adds a new node as a learner; it needs no {@link #join}. It votes once a majority of the voters list it, and it has been caught up
-         * and healthy for 5 s. The leader removes a voter once all voters that stay have taken it off their lists, unless that would cost the quorum.
-         * A node that restarts without itself in its list stays as a learner until it stops. {@link CoordinationNode#health} says what is pending, and why.
+         * Like {@link RaftGroup.Builder#followMemberList}: makes the membership follow the {@link #member} list. {@link
+         * CoordinationNode#health} says what is pending, and why.
          */
         public Builder followMemberList() {
             description.settings.followsList = true;
@@ -347,49 +305,16 @@ public final class CoordinationNode implements AutoCloseable {
         }
 
         /**
-         * Lets a member that has lost its data rejoin without an operator. It starts with an empty data directory, and once its former instance has
-         * been silent for 10 s, it gets all data and votes again. Set it on all nodes, and only where an empty directory means that the former one is
-         * lost. Default: off.
-         *
-         * <p>Such a node is ready only once it votes. Together with {@link #followMemberList}, a removed node that starts with itself in its list
-         * renames its data directory to {@code NAME.discarded-N}, and rejoins too. Each start then asks the voters about that, for up to 2 s.
-         *
-         * <p>With this or {@link #followMemberList}, {@link #start} on an empty directory first asks the other members, for up to 5 s. If it reaches
-         * none, the node may need a second start; see {@link CoordinationNode#mustStartAgain}.
+         * Like {@link RaftGroup.Builder#restoreLostMembers}: lets a member that has lost its data rejoin without an
+         * operator. See also {@link CoordinationNode#mustStartAgain}.
          */
         public Builder restoreLostMembers() {
             description.settings.restoresLost = true;
             return this;
         }
 
-        /**
-         * Lets a new cluster begin without a member that will never start. Otherwise a new cluster begins when all its
-         * members have been connected once; later a majority is enough. Set it on each of the other members.
-         *
-         * <p>Dangerous: if that member has data of this cluster, or runs where this node can't reach it, an empty cluster
-         * begins beside the old one, and values and locks are lost. From then on the cluster refuses that member: remove it,
-         * and add it with another name. This has no effect on a node that has data.
-         *
-         * @throws IllegalArgumentException if it is this node itself
-         */
-        public Builder unsafeFoundWithout(String nodeId) {
-            description.settings.foundWithout(nodeId);
-            return this;
-        }
-
-        /** The id of the cluster. Members of other clusters are refused. The default is {@code balsa}. */
-        public Builder clusterId(String newClusterId) {
-            description.settings.clusterId = Objects.requireNonNull(newClusterId, "clusterId");
-            return this;
-        }
-
-        /** The directory for the data of the node. It is created if it is missing. */
-        public Builder dataDirectory(Path directory) {
-            description.settings.keepIn(directory);
-            return this;
-        }
-
         /** Keeps all data in memory, for tests. After a restart the node has lost its votes and its log, which Raft relies on. */
+        @Override
         public Builder inMemory() {
             NodeMemory memory = new NodeMemory();
             description.settings.keepIn(() -> memory);
@@ -411,32 +336,6 @@ public final class CoordinationNode implements AutoCloseable {
             return this;
         }
 
-        /** How the node writes its log. The default is {@link LogStorageKind#SEGMENT}. It may change at each start. */
-        public Builder logStorage(LogStorageKind kind) {
-            description.settings.logStorage = Objects.requireNonNull(kind, "kind");
-            return this;
-        }
-
-        /**
-         * Encrypts commands and snapshots in the data directory. Without this, they are in plain text. It may change at each start: new data
-         * needs the current key, and the keys of older data must be given too. Each node may have keys of its own.
-         */
-        public Builder encryption(EncryptionKeys keys) {
-            description.settings.encryption = Objects.requireNonNull(keys, "keys");
-            return this;
-        }
-
-        /**
-         * Like {@link #encryption(EncryptionKeys)}, which a named module can't call.
-         *
-         * @param key encrypts new data: 64 hexadecimal digits, as {@code openssl rand -hex 32} prints them
-         * @param earlierKeys those that older data may still need
-         * @throws IllegalArgumentException if a key is malformed or given twice
-         */
-        public Builder encryption(String key, String... earlierKeys) {
-            return encryption(EncryptionKeys.parse(key, earlierKeys));
-        }
-
         /**
          * The port for clients. The default is a free port that the system chooses. Clients connect to the leader, so set it
          * on all nodes if clients in other processes use the cluster. If it is not set, the sessions of other members use
@@ -447,70 +346,9 @@ public final class CoordinationNode implements AutoCloseable {
             return this;
         }
 
-        /**
-         * How many clients may connect to this node. Further ones are rejected; operators and other members have a reserve. The default is
-         * as many as fit into the memory budget. The node lowers the number to what the process's limit of open files allows, and
-         * {@link NodeStatus#connections} has the result.
-         *
-         * @throws IllegalArgumentException if it is less than 1
-         */
-        public Builder maxConnections(int max) {
-            if (max < 1) {
-                throw new IllegalArgumentException("the limit of client connections must be at least 1, not " + max);
-            }
-            description.maxConnections = OptionalInt.of(max);
-            return this;
-        }
-
         /** The host name or address for clients. The default is the host of the member address. */
         public Builder clientHost(String host) {
             description.clientHost = Objects.requireNonNull(host, "host");
-            return this;
-        }
-
-        /** The address to listen on, for example {@code 0.0.0.0}. The default is the host of the member address. */
-        public Builder listenHost(String host) {
-            description.settings.listenHost = Objects.requireNonNull(host, "host");
-            return this;
-        }
-
-        /**
-         * Encrypts all connections by TLS, of other nodes and of clients. All nodes need it, and all clients
-         * {@link SessionOptions.Builder#tls}, usually as {@link TlsOptions#clusterKey}. The default is plain text,
-         * which is allowed only on loopback, or with {@link #insecure()}. The start fails with a {@link
-         * io.balsa.raft.tls.TlsFileException} if a file can't be used.
-         */
-        public Builder tls(TlsOptions options) {
-            description.settings.security.tls = Optional.of(options);
-            return this;
-        }
-
-        /**
-         * Lets the node listen beyond loopback without {@link #tls}, where anyone who reaches it can read and change
-         * everything. Without either, such a node refuses to start. The environment variable {@code
-         * BALSA_INSECURE=true} does the same.
-         */
-        public Builder insecure() {
-            return insecure(InsecureMode.OPEN);
-        }
-
-        /**
-         * Like {@link #insecure()}; or, together with {@link #tls}, one of the steps by which a running cluster moves
-         * from plain text to TLS.
-         */
-        public Builder insecure(InsecureMode mode) {
-            description.settings.security.insecure = Optional.of(mode);
-            return this;
-        }
-
-        /**
-         * Lets certificates of your own CA count as those of nodes if they are valid for servers, and have one of these
-         * as their common name or as a host. Those with this node's own subject, or with a member's ID or host, always
-         * count. A wildcard that covers a member's host counts only if it is listed here, or this node's own
-         * certificate has it. A cluster key needs no names.
-         */
-        public Builder nodeNames(String... names) {
-            description.settings.security.addNodeNames(List.of(names));
             return this;
         }
 

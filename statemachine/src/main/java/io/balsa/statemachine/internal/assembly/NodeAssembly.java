@@ -92,7 +92,7 @@ public final class NodeAssembly {
         ClientCapacity capacity = new ClientCapacity(memory, tls);
         ServiceLimits clientLimits = HeapBounds.ofThisProcess()
                 .serviceLimits()
-                .withMaxConnections(capacity.maxConnections(description.maxConnections));
+                .withMaxConnections(capacity.maxConnections(description.settings.maxConnections));
         CoordinationMachine stateMachine = CoordinationMachine.within(memory);
         description.story.ifPresent(stateMachine::tell);
         CommandGate commands = new CommandGate(id, service, stateMachine, memory, status -> status.withMemory(
@@ -140,8 +140,8 @@ public final class NodeAssembly {
         watchTasks(monitor, parts.all(), tls);
         monitor.watchSecurity(capacity.security()::report);
         monitor.services().register(SecurityMeter.SERVICE, capacity.security());
-        RaftNode node =
-                parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
+        RaftNode node = parts.start(
+                StateKind.COORDINATION, builder -> builder.transport(description.settings.transport.apply(transport))
                         .stateMachine(new VerifiedMachine(stateMachine, verified))
                         .envelopes(CommandEnvelopes::of)
                         .onRoleChange(description.roleListener)

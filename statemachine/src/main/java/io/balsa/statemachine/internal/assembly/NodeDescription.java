@@ -13,7 +13,6 @@ import io.balsa.statemachine.internal.tracing.NodeTracer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
@@ -29,19 +28,17 @@ public final class NodeDescription {
     public AccessObserver accessObserver = AccessObserver.NONE;
     public String clientHost = "";
     public int clientPort;
-    public OptionalInt maxConnections = OptionalInt.empty();
     public long maxStateBytes =
             MemoryBudget.defaultStateBytes(HeapBounds.ofThisProcess().heapBytes());
 
     // Only Balsa's own modules set the following.
-    public UnaryOperator<Transport> transport = UnaryOperator.identity();
     public UnaryOperator<MemberMessages> memberMessages = UnaryOperator.identity();
     public RoleListener roleListener = change -> {};
     public Optional<BiConsumer<Long, List<String>>> story = Optional.empty();
     public boolean daemon;
     UnaryOperator<RaftService> clientService = UnaryOperator.identity();
 
-    public NodeDescription(String nodeId) {
-        settings = new NodeSettings(nodeId, "balsa");
+    public NodeDescription(NodeSettings settings) {
+        this.settings = settings;
     }
 }

@@ -90,7 +90,7 @@ public final class LocalCluster extends LocalNodes<CoordinationNode> {
         description.settings.keepIn(() -> memory);
         Predicate<NodeId> isCut = isCutFrom(place);
         description.memberMessages = messages -> new CutMessages(messages, isCut);
-        description.transport = transport -> new CutTransport(transport, isCut);
+        description.settings.transport = transport -> new CutTransport(transport, isCut);
         description.daemon = true;
         description.roleListener = change -> roleChanged(place.id(), change.role() == Role.LEADER);
         if (isTold) {

@@ -31,12 +31,12 @@ class JavadocTypesTest {
     private static final Set<String> HIDDEN = Set.of(
             "io.balsa.cap.gossip.GossipNode",
             "io.balsa.cap.internal.gossip.core.MapReplica",
-            "io.balsa.raft.LocalGroup",
+            "io.balsa.raft.internal.local.LocalGroup",
             "io.balsa.raft.client.CallTracing",
             "io.balsa.raft.port.Clock",
-            "io.balsa.raft.storage.DataEncryption",
-            "io.balsa.raft.storage.KeyUses",
-            "io.balsa.raft.tls.PemFiles",
+            "io.balsa.raft.internal.storage.encryption.DataEncryption",
+            "io.balsa.raft.internal.storage.encryption.KeyUses",
+            "io.balsa.raft.internal.network.tls.PemFiles",
             "io.balsa.simulation.history.HistoryReader",
             "io.balsa.statemachine.internal.assembly.ConfiguredNodes",
             "io.balsa.statemachine.internal.local.LocalCluster");

@@ -8,7 +8,7 @@ import io.balsa.raft.internal.group.news.ApplicationVersions;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.group.replica.LeaderListeners;
 import io.balsa.raft.internal.group.replica.Replica;
-import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Verification;

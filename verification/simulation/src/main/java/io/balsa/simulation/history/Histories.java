@@ -1,6 +1,7 @@
 package io.balsa.simulation.history;
 
 import io.balsa.simulation.internal.history.CounterexampleText;
+import io.balsa.simulation.internal.history.HistoryReader;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,5 +1,6 @@
 package io.balsa.simulation.history;
 
+import io.balsa.simulation.internal.history.HistoryFormatAccess;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -7,15 +8,15 @@ import java.util.Locale;
 public class HistoryFormatException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final int line;
-
-    HistoryFormatException(String source, int line, String reason, Throwable cause) {
-        super(String.format(Locale.ROOT, "%s:%d: %s", source, line, reason), cause);
-        this.line = line;
+    static {
+        HistoryFormatAccess.register(HistoryFormatException::new);
     }
 
-    HistoryFormatException(String source, int line, String reason) {
-        this(source, line, reason, null);
+    private final int line;
+
+    private HistoryFormatException(String source, int line, String reason, Throwable cause) {
+        super(String.format(Locale.ROOT, "%s:%d: %s", source, line, reason), cause);
+        this.line = line;
     }
 
     /** The number of the line, from 1. */

@@ -3,6 +3,7 @@ package io.balsa.simulation.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.simulation.internal.history.HistoryReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;

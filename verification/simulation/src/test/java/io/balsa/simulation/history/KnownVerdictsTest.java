@@ -2,6 +2,7 @@ package io.balsa.simulation.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.simulation.internal.history.HistoryReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.SharedStoreException;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.Written;
-import io.balsa.raft.internal.port.NewerDataException;
+import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.state.hosted.SnapshotTarget;
 import io.balsa.raft.internal.state.spill.HeldBytes;
 import io.balsa.raft.internal.state.spill.HeldSnapshot;

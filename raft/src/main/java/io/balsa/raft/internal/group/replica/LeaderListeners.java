@@ -154,7 +154,7 @@ public final class LeaderListeners implements RoleListener {
         drain();
     }
 
-    /** See {@link io.balsa.raft.node.RaftNode#followLeadership}. */
+    /** See {@link io.balsa.raft.internal.node.RaftNode#followLeadership}. */
     public void leadershipChanged(long token) {
         tokenOfNode = token;
         later(this::updateLeadership);

@@ -4,7 +4,6 @@ import io.balsa.fuzz.Check;
 import io.balsa.fuzz.Decoder;
 import io.balsa.simulation.history.History;
 import io.balsa.simulation.history.HistoryFormatException;
-import io.balsa.simulation.history.HistoryReader;
 import io.balsa.simulation.history.HistoryWriter;
 import io.balsa.simulation.history.Operation;
 import java.io.IOException;

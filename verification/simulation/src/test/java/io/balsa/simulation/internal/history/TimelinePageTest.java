@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulation.history.Counterexample;
 import io.balsa.simulation.history.History;
-import io.balsa.simulation.history.HistoryReader;
 import io.balsa.simulation.history.KeyValueModel;
 import io.balsa.simulation.history.LinearizabilityChecker;
 import io.balsa.simulation.history.Operation;

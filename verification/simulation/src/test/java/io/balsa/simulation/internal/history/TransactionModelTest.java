@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.simulation.history.Counterexample;
 import io.balsa.simulation.history.History;
-import io.balsa.simulation.history.HistoryReader;
 import io.balsa.simulation.history.LinearizabilityChecker;
 import io.balsa.simulation.history.Verdict;
 import java.io.IOException;

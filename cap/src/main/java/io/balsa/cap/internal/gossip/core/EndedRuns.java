@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * Finds earlier runs of nodes that have ended, and of which all members have every write. The entries of these runs in version vectors can then be
- * joined into one ({@link VersionVector#ALL}).
+ * joined into one ({@link VersionVectorAccess#ALL}).
  */
 final class EndedRuns {
     /** A message of an ended run may still be on its way to a member for this number of intervals. */

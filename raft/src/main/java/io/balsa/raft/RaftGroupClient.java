@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.assembly.OpenParts;
 import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.Uninterrupted;
@@ -200,12 +201,13 @@ public final class RaftGroupClient implements AutoCloseable {
             }
             GroupServers servers = new GroupServers(links);
             Duration timeout = requestTimeout;
-            Function<String, RaftClient.Builder> connections = name -> RaftClient.builder()
+            Function<String, RaftClient.Builder> connections = name -> ClientBuilderAccess.create()
+                    .connector(member -> links.to(member, name))
+                    .timer(timer.shared())
+                    .builder()
                     .addresses(addresses)
                     .moreAddresses(isShared ? links::hostsThatServed : List::of)
-                    .connector(member -> links.to(member, name))
                     .batchOn(threads.taskLoop()::execute)
-                    .timer(timer.shared())
                     .executor(completions);
             return (name, own) -> new RaftGroupClient(connections.apply(name), servers, timeout, own);
         }

@@ -16,41 +16,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A named module can call the public methods of exported packages, except for those that wire up a raw node. */
+/** A named module can call the public methods of exported packages. */
 @Tag("slow")
 class ExportedSignaturesTest {
-    /** The raw node with its ports, and types that the Javadoc hides. The manual calls none of these methods. */
-    private static final Set<String> WITH_INTERNAL_SIGNATURES = Set.of(
-            "CallTracing.begin",
-            "MemoryUse.of",
-            "RaftClient.askAny",
-            "RaftClient.connector",
-            "RaftClient.service",
-            "RaftClient.timer",
-            "RaftHost.<init>",
-            "RaftHost.slot",
-            "RaftNode.dutyRunner",
-            "RaftNode.envelopes",
-            "RaftNode.followLeadership",
-            "RaftNode.hardState",
-            "RaftNode.knownMembers",
-            "RaftNode.log",
-            "RaftNode.memberCommands",
-            "RaftNode.memory",
-            "RaftNode.monitor",
-            "RaftNode.peerDirectory",
-            "RaftNode.snapshots",
-            "RaftNode.submit",
-            "RaftNode.submitAll",
-            "RaftNode.wrapDutyRunner",
-            "RoleListener.onRoleChange",
-            "Transport.identification",
-            "Transport.obstacle",
-            "Transport.onDamage",
-            "Transport.onMessage",
-            "Transport.onRefused",
-            "Transport.send");
-
     @Test
     void publicSignaturesUseOnlyExportedTypes() throws IOException {
         Set<String> exported = Pattern.compile("exports ([\\w.]+);")
@@ -76,7 +44,7 @@ class ExportedSignaturesTest {
                                 .map(method -> method.getOwner().getName().replaceAll(".*\\.|\\$.*", "") + "."
                                         + method.getName())
                                 .distinct())
-                .containsExactlyInAnyOrderElementsOf(WITH_INTERNAL_SIGNATURES);
+                .isEmpty();
     }
 
     private static boolean isPublic(JavaClass type) {

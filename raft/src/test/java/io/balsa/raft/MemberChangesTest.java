@@ -8,6 +8,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.engine.MemberChanges;
 import io.balsa.raft.port.ClientResponse;
@@ -41,12 +42,13 @@ class MemberChangesTest {
 
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
     private final StoppedTimer timer = new StoppedTimer();
-    private final RaftClient client = RaftClient.builder()
+    private final RaftClient client = ClientBuilderAccess.create()
             .service(
                     "n1:7101",
                     request -> CompletableFuture.completedFuture(new ClientResponse.Refused(true, "planted")))
-            .executor(callbacks::add)
             .timer(timer)
+            .builder()
+            .executor(callbacks::add)
             .build();
     private final MemberChanges changes = new MemberChanges(client, "n1:7101", timer);
 
@@ -107,7 +109,7 @@ class MemberChangesTest {
     private static CompletableFuture<Void> promote(
             FakeTimer time, int responseMillis, int responses, int timeoutMillis) {
         AtomicInteger requests = new AtomicInteger();
-        RaftClient slow = RaftClient.builder()
+        RaftClient slow = ClientBuilderAccess.create()
                 .service("n1:7101", request -> {
                     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
                     if (requests.incrementAndGet() <= responses) {
@@ -117,8 +119,9 @@ class MemberChangesTest {
                     }
                     return response;
                 })
-                .executor(Runnable::run)
                 .timer(time)
+                .builder()
+                .executor(Runnable::run)
                 .build();
         return new MemberChanges(slow, "n1:7101", time)
                 .change(new MembershipChange.Promote(NodeId.of("n2")), Duration.ofMillis(timeoutMillis));

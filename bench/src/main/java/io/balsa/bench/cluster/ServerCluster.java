@@ -4,13 +4,13 @@ import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.ServerProfilers;
 import io.balsa.bench.lock.ServerProcesses;
 import io.balsa.bench.replication.MemberRole;
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Three servers of one cluster on this machine, each a process of its own with the jar that users run, durable. */
@@ -49,6 +51,7 @@ public final class ServerCluster implements AutoCloseable {
     private static final String USER = "application";
     private static final String HOST = "127.0.0.1";
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(10);
     /** Counts from when the session is asked for, and on a busy machine servers may take long to start. */
     private static final Duration SESSION_TTL = REQUEST_TIMEOUT.multipliedBy(5);
 
@@ -231,21 +234,38 @@ public final class ServerCluster implements AutoCloseable {
      * @throws IllegalStateException if the leader stays
      */
     public static void transferLeadership(String addresses) {
-        try (RaftClient client = client(addresses)) {
-            ClientResponse.Administered outcome =
-                    client.transferLeadership(Optional.empty(), REQUEST_TIMEOUT).join();
-            if (!(outcome instanceof ClientResponse.Done)) {
+        long start = System.nanoTime();
+        List<String> all = List.of(addresses.split(",", -1));
+        for (int attempt = 0; ; attempt++) {
+            ClientResponse outcome = ask(
+                    all.get(attempt % all.size()),
+                    new ClientRequest.TransferLeadership(Optional.empty()),
+                    REQUEST_TIMEOUT);
+            if (outcome instanceof ClientResponse.Done) {
+                return;
+            }
+            boolean wasNotTaken = outcome instanceof ClientResponse.NotLeader
+                    || outcome instanceof ClientResponse.Unavailable
+                    || outcome instanceof ClientResponse.Busy;
+            if (!wasNotTaken || System.nanoTime() - start > REQUEST_TIMEOUT.toNanos()) {
                 throw new IllegalStateException("the leader of " + addresses + " stays: " + outcome);
             }
+            LockSupport.parkNanos(RETRY_DELAY.toNanos());
         }
     }
 
-    private static RaftClient client(String addresses) {
-        return RaftClient.builder()
-                .addresses(List.of(addresses.split(",", -1)))
-                .connector(address ->
-                        new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
-                .build();
+    /** It uses no {@code RaftClient}, since the builds that are compared connect one in different ways. */
+    private static ClientResponse ask(String address, ClientRequest request, Duration timeout) {
+        try (NettyRaftService server =
+                new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT)) {
+            return server.submit(request)
+                    .copy()
+                    .completeOnTimeout(
+                            new ClientResponse.Unknown("no response in time"),
+                            timeout.toMillis(),
+                            TimeUnit.MILLISECONDS)
+                    .join();
+        }
     }
 
     public ServerProcesses processes() {
@@ -255,12 +275,11 @@ public final class ServerCluster implements AutoCloseable {
     /** Asks one of the {@link #processes}, without TLS. */
     public MemberRole roleOf(int server) {
         String address = links.listenHost() + ":" + members.get(server).clientPort();
-        try (RaftClient client = client(address)) {
-            return client.status(address, Duration.ofSeconds(1))
-                    .thenApply(status -> MemberRole.of(status.leader().isPresent(), status.role() == Role.LEADER))
-                    .exceptionally(failure -> MemberRole.NOT_READY)
-                    .join();
-        }
+        return ask(address, new ClientRequest.Status(), Duration.ofSeconds(1)) instanceof ClientResponse.Status response
+                ? MemberRole.of(
+                        response.status().leader().isPresent(),
+                        response.status().role() == Role.LEADER)
+                : MemberRole.NOT_READY;
     }
 
     /** Opens a session as soon as the servers take one. */

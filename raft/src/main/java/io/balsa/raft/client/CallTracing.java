@@ -1,15 +1,13 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.internal.client.CallTrace;
-import io.balsa.raft.internal.port.ClientRequest;
 import java.util.concurrent.Executor;
 
 /**
- * Decides which calls of a client are traced. Called on the threads of the callers.
+ * Decides which calls of a client are traced. It is called on the threads of the callers.
  *
- * @hidden It stays in this package, since compiled callers of {@code SessionOptions.Builder.tracing} name it.
+ * <p>Only Balsa's {@code SessionTracing} makes spans. To trace fewer calls than it does, wrap it: decide in {@link
+ * #isWanted}, and return the result of its {@link #here}. An implementation that does not wrap it traces nothing.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public interface CallTracing {
     /** Traces no calls. */
     CallTracing NONE = new CallTracing() {
@@ -17,21 +15,13 @@ public interface CallTracing {
         public boolean isWanted() {
             return false;
         }
-
-        @Override
-        public CallTrace begin(ClientRequest request) {
-            throw new IllegalStateException("no call is traced");
-        }
     };
 
     /** Whether the next call of this thread shall be traced. Called for each call, so it must be quick. */
     boolean isWanted();
 
-    /** Begins the span of a call. */
-    CallTrace begin(ClientRequest request);
-
     /**
-     * Remembers the span of this thread, for requests that another thread sends later.
+     * Remembers the span of this thread, to which its requests belong, also if another thread sends them later.
      *
      * @return runs a task on the calling thread, so that its requests belong to the remembered span
      */

@@ -4,6 +4,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.BatchingExecutor;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
@@ -11,7 +12,6 @@ import io.balsa.raft.internal.client.engine.AdminCall;
 import io.balsa.raft.internal.client.engine.AwaitCall;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.Endpoints;
-import io.balsa.raft.internal.client.engine.PartCall;
 import io.balsa.raft.internal.client.engine.ProposeCall;
 import io.balsa.raft.internal.client.engine.ReadCall;
 import io.balsa.raft.internal.client.engine.StatusCall;
@@ -37,7 +37,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * A client of a group. It finds the leader among several servers, follows their hints, pauses and retries, and reports one
@@ -46,6 +45,8 @@ import java.util.function.UnaryOperator;
  * <p>Every call has a timeout. Its future completes with the result or with an exception: {@link NotAppliedException} if no
  * attempt can have had an effect, {@link OutcomeUnknownException} if one may have had. Futures complete on the executor of
  * the builder. A timeout does not count the time in which a slow link is moving data, up to two minutes per call.
+ *
+ * <p>An application does not build one itself: sessions and the clients of groups make their own.
  *
  * <p>Write the addresses as the servers write their own. Otherwise a hint leads to a second connection to the same server.
  */
@@ -182,23 +183,6 @@ public final class RaftClient implements AutoCloseable {
                 dispatcher, consistency, minIndex, query, Durations.toNanos(timeout), Optional.of(answers)));
     }
 
-    /**
-     * Asks a part of the servers that needs no leader. The client tries each known server once, in their order, and begins with the last one
-     * that served such a request.
-     *
-     * @param isIdempotent whether a change may go to the next server although this one may have made it
-     * @param interpreter maps each response to what it means: to {@link ClientResponse.Unavailable} if the next server shall be tried. Called
-     *     on a thread of the network, so it must not block
-     */
-    public CompletableFuture<ClientResponse.Answer> askAny(
-            ClientRequest.ForPart request,
-            boolean isIdempotent,
-            Duration timeout,
-            UnaryOperator<ClientResponse> interpreter) {
-        return dispatcher.submit(
-                new PartCall(dispatcher, request, isIdempotent, Durations.toNanos(timeout), interpreter));
-    }
-
     /** Asks one server for its status. The client does not ask another server instead. */
     public CompletableFuture<NodeStatus> status(String address, Duration timeout) {
         return dispatcher.submit(new StatusCall(dispatcher, address, Durations.toNanos(timeout)));
@@ -261,8 +245,30 @@ public final class RaftClient implements AutoCloseable {
         dispatcher.close(reason);
     }
 
-    /** The settings of a client. */
+    /**
+     * The settings of a client. Only Balsa's own modules can give a client its connections, so a client that an
+     * application builds here reaches no server.
+     */
     public static final class Builder {
+        static {
+            ClientBuilderAccess.grant(new ClientBuilderAccess.Setters() {
+                @Override
+                public void service(Builder builder, String address, RaftService service) {
+                    builder.service(address, service);
+                }
+
+                @Override
+                public void connector(Builder builder, Function<String, RaftService> connector) {
+                    builder.connector(connector);
+                }
+
+                @Override
+                public void timer(Builder builder, Timer timer) {
+                    builder.timer(timer);
+                }
+            });
+        }
+
         private final Set<String> addresses = new LinkedHashSet<>();
         private final Map<String, RaftService> services = new LinkedHashMap<>();
         private Function<String, RaftService> connector = address -> {
@@ -308,17 +314,14 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** A server that the client need not connect to, for example one in this process. The client does not close it. */
-        public Builder service(String address, RaftService service) {
+        /** See {@link ClientBuilderAccess#service}. */
+        Builder service(String address, RaftService service) {
             services.put(address, Objects.requireNonNull(service, "service"));
             return this;
         }
 
-        /**
-         * Creates the service for an address, once for each address. Must not block. If the service is {@link
-         * AutoCloseable}, the client closes it.
-         */
-        public Builder connector(Function<String, RaftService> value) {
+        /** See {@link ClientBuilderAccess#connector}. */
+        Builder connector(Function<String, RaftService> value) {
             connector = Objects.requireNonNull(value, "connector");
             return this;
         }
@@ -335,7 +338,7 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** Completes the futures. Default: {@link ApplicationThreads#shared}. */
+        /** Completes the futures. Default: threads that all clients of the process share. */
         public Builder executor(Executor value) {
             boolean keepsTasks = value instanceof ApplicationThreads
                     || value instanceof BatchingExecutor
@@ -386,10 +389,8 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /**
-         * The client's time. The client owns and closes the timer. Default: the system's time, and a thread for this client.
-         */
-        public Builder timer(Timer value) {
+        /** See {@link ClientBuilderAccess#timer}. */
+        Builder timer(Timer value) {
             timer = Optional.of(value);
             return this;
         }

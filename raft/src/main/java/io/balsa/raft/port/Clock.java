@@ -3,9 +3,9 @@ package io.balsa.raft.port;
 /**
  * Monotonic time. Raft never uses the wall clock, because the wall clock may jump.
  *
- * @hidden It stays in this package, since lock backends pass one to {@code Holding.remainingNanos}.
+ * <p>A lock backend passes one to {@code Holding.remainingNanos}. {@code System::nanoTime} is a clock, but one that
+ * does not count the time for which the machine was suspended.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public interface Clock {
     /**
      * Nanoseconds since a fixed point. This time never goes back, and continues while the process is stopped. It may stand

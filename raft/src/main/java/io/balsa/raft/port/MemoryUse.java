@@ -4,19 +4,17 @@ import io.balsa.raft.internal.port.MemoryBudget;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * How much of its {@link MemoryBudget} a server uses. Shares and parts are identified by name, since a newer server may have more of them.
+ * How much of its memory budget a server uses. Shares and parts are identified by name, since a newer server may have
+ * more of them.
  *
  * @param heapBytes the heap that the budget divides
- * @param shares in the order of {@link MemoryBudget.Use}, followed by an empty one for each that is {@link #incomplete}
+ * @param shares in a fixed order, followed by an empty one for each that is {@link #incomplete}
  * @param state what the replicated state consists of
  */
 public record MemoryUse(long heapBytes, List<Share> shares, List<Part> state) {
     private static final int EXHAUSTED_PERCENT = 90;
-
-    private static final String INCOMPLETE = "incomplete_";
 
     /** Full in normal operation, or reported by {@link StateSize}. */
     private static final Set<String> NEVER_EXHAUSTED = Set.of(
@@ -28,7 +26,7 @@ public record MemoryUse(long heapBytes, List<Share> shares, List<Part> state) {
     /**
      * One share of the budget.
      *
-     * @param name the {@link MemoryBudget.Use#label}
+     * @param name such as {@code state} or {@code log}
      */
     public record Share(String name, long usedBytes, long limitBytes) {
         public Share {
@@ -52,26 +50,12 @@ public record MemoryUse(long heapBytes, List<Share> shares, List<Part> state) {
         state = List.copyOf(state);
     }
 
-    /** What is used of a budget now. */
-    public static MemoryUse of(MemoryBudget budget, List<Part> state) {
-        Stream<Share> shares = Stream.of(MemoryBudget.Use.values())
-                .map(use -> new Share(
-                        use.label(),
-                        Math.max(0, budget.share(use).usedBytes()),
-                        budget.share(use).limitBytes()));
-        Stream<Share> incomplete = Stream.of(MemoryBudget.Use.values())
-                .filter(use -> budget.share(use).isIncomplete())
-                .map(use -> new Share(INCOMPLETE + use.label(), 0, 0));
-        return new MemoryUse(
-                budget.heapBytes(), Stream.concat(shares, incomplete).toList(), state);
-    }
-
     /** The names of the shares that lack data which other nodes hold: the server is still fetching it, or has no memory for it. */
     public List<String> incomplete() {
         return shares.stream()
                 .map(Share::name)
-                .filter(name -> name.startsWith(INCOMPLETE))
-                .map(name -> name.substring(INCOMPLETE.length()))
+                .filter(name -> name.startsWith(MemoryBudget.INCOMPLETE))
+                .map(name -> name.substring(MemoryBudget.INCOMPLETE.length()))
                 .toList();
     }
 

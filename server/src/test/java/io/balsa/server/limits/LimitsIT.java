@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -77,10 +78,11 @@ class LimitsIT {
         cluster.addConfiguration("cap:\n  maps: {" + NodeLimits.MAPS + ": ap}\n");
         cluster.startAll();
         leader = cluster.awaitLeader();
-        raft = RaftClient.builder()
-                .addresses(List.of(cluster.address(leader)))
+        raft = ClientBuilderAccess.create()
                 .connector(address ->
                         new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
+                .builder()
+                .addresses(List.of(cluster.address(leader)))
                 .build();
         bystander = Session.connect(
                 cluster.addresses(),

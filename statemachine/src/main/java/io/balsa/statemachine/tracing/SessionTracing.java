@@ -1,14 +1,10 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.client.CallTracing;
-import io.balsa.raft.internal.client.CallTrace;
-import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.statemachine.internal.tracing.CallSpan;
-import io.balsa.statemachine.internal.tracing.RequestName;
+import io.balsa.statemachine.internal.tracing.CallerSpan;
 import io.balsa.statemachine.internal.tracing.RequestSpans;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
-import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import java.util.concurrent.Executor;
@@ -41,20 +37,6 @@ public final class SessionTracing implements CallTracing {
 
     @Override
     public Executor here() {
-        if (!isWanted()) {
-            return CallTracing.super.here();
-        }
-        Context caller = Context.current();
-        return task -> caller.wrap(task).run();
-    }
-
-    @Override
-    public CallTrace begin(ClientRequest request) {
-        RequestName name = RequestName.of(request);
-        Span span = tracer.spanBuilder(name.spanName())
-                .setSpanKind(SpanKind.CLIENT)
-                .setAttribute(RequestSpans.NAME, name.subject())
-                .startSpan();
-        return new CallSpan(span);
+        return isWanted() ? new CallerSpan(tracer, Context.current()) : CallTracing.super.here();
     }
 }

@@ -3,12 +3,12 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
@@ -44,12 +44,13 @@ class IdleWatchesTest {
     private final Server leader = new Server();
     private final Server follower = new Server();
     private final StateClient client = new SessionlessClient(ClientSession.onDemand(
-            RaftClient.builder()
+            ClientBuilderAccess.create()
                     .service("leader:1", leader)
                     .service("follower:1", follower)
+                    .timer(time.timer())
+                    .builder()
                     .preferred("follower:1")
                     .executor(Runnable::run)
-                    .timer(time.timer())
                     .seed(1)
                     .build(),
             () -> {},

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -25,7 +26,7 @@ final class ManualServer implements Timer {
     }
 
     RaftClient client() {
-        return RaftClient.builder()
+        return ClientBuilderAccess.create()
                 .service("server:1", request -> {
                     CompletableFuture<ClientResponse> answer = new CompletableFuture<>();
                     sent.add(answer);
@@ -35,9 +36,10 @@ final class ManualServer implements Timer {
                     rejection.ifPresent(answer::complete);
                     return answer;
                 })
+                .timer(this)
+                .builder()
                 .executor(Runnable::run)
                 .attemptTimeout(Duration.ofDays(1))
-                .timer(this)
                 .build();
     }
 

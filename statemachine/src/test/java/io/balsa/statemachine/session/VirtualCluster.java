@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
@@ -58,10 +59,11 @@ final class VirtualCluster implements RaftService {
 
     /** A client with the same clock, which reaches the cluster through another service. */
     RaftClient client(RaftService service) {
-        return RaftClient.builder()
+        return ClientBuilderAccess.create()
                 .service(ADDRESS, service)
-                .executor(Runnable::run)
                 .timer(time.timer())
+                .builder()
+                .executor(Runnable::run)
                 .seed(1)
                 .build();
     }

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
@@ -37,10 +38,11 @@ public final class VirtualGroups {
 
         private ClientProcess(Duration ttl) {
             clusters.forEach((name, cluster) -> {
-                RaftClient client = RaftClient.builder()
+                RaftClient client = ClientBuilderAccess.create()
                         .service("server:1", service(cluster))
-                        .executor(Runnable::run)
                         .timer(time.timer())
+                        .builder()
+                        .executor(Runnable::run)
                         .seed(1)
                         .build();
                 SessionOptions options = SessionOptions.builder()

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.engine.ParkedQueries;
@@ -72,10 +73,11 @@ class WatchLimitsTest {
 
     @Test
     void theLimitOfTheClientIsLoggedOnceAMinute() {
-        RaftClient client = RaftClient.builder()
+        RaftClient client = ClientBuilderAccess.create()
                 .service("server:1", cluster)
-                .executor(Runnable::run)
                 .timer(time.timer())
+                .builder()
+                .executor(Runnable::run)
                 .maxPending(3, 1 << 20)
                 .build();
         assertThat(warnings(client)).hasSize(2).allMatch(line -> line.contains("there may be 3"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.client.CallTracing;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
@@ -34,6 +35,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +91,34 @@ class TracingTest {
 
     private List<String> stagesOf(SpanData server) {
         return spans.below(server).stream().map(SpanData::getName).toList();
+    }
+
+    @Test
+    void anApplicationTracesFewerCallsByWrappingTheTracingOfBalsa() {
+        SessionTracing all = new SessionTracing(spans);
+        AtomicBoolean isOn = new AtomicBoolean();
+        CallTracing some = new CallTracing() {
+            @Override
+            public boolean isWanted() {
+                return isOn.get() && all.isWanted();
+            }
+
+            @Override
+            public Executor here() {
+                return all.here();
+            }
+        };
+        try (LocalCluster cluster = LocalCluster.start(1, node -> node.tracing(nodes));
+                Session session = Session.connect(
+                        cluster.clientAddresses(),
+                        SessionOptions.builder().tracing(some).build())) {
+            inSpan(() -> {
+                session.keyValues().put("skipped", VALUE);
+                isOn.set(true);
+                session.keyValues().put("traced", VALUE);
+            });
+            assertThat(attribute(awaitCall(1), "balsa.name")).isEqualTo("traced");
+        }
     }
 
     @Test

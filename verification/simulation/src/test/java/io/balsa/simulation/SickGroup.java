@@ -2,6 +2,7 @@ package io.balsa.simulation;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.storage.store.StoreDirectory;
@@ -73,12 +74,13 @@ final class SickGroup implements Timer {
         }
         List<NodeId> voters = members.stream().map(member -> member.id).toList();
         members.forEach(member -> member.begin(voters));
-        client = RaftClient.builder()
-                .addresses(voters.stream().map(NodeId::value).toList())
+        client = ClientBuilderAccess.create()
                 .connector(address -> request -> send(member(NodeId.of(address)), request))
+                .timer(this)
+                .builder()
+                .addresses(voters.stream().map(NodeId::value).toList())
                 .executor(Runnable::run)
                 .seed(seed)
-                .timer(this)
                 .build();
         world.runUntil((5_000 + random.nextInt(1_000)) * MILLI);
         beganNanos = world.nowNanos();

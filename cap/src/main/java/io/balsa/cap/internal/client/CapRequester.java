@@ -11,6 +11,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.MemberPoller;
@@ -76,7 +77,7 @@ public final class CapRequester implements AutoCloseable {
     private static RaftClient.Builder servedBy(List<? extends RaftService> nodes) {
         RaftClient.Builder builder = RaftClient.builder();
         for (int i = 0; i < nodes.size(); i++) {
-            builder.service("node " + (i + 1), nodes.get(i));
+            ClientBuilderAccess.of(builder).service("node " + (i + 1), nodes.get(i));
         }
         return builder;
     }
@@ -98,10 +99,11 @@ public final class CapRequester implements AutoCloseable {
         Tls connections = Tls.open(tls);
         NetworkThreads threads = NetworkThreads.create("cap-client", 1);
         ClientCluster cluster = ClientCluster.of(clusterId, all, limits, connections, threads);
-        RaftClient.Builder nodes = RaftClient.builder()
-                .addresses(all.stream().map(HostAndPort::toString).toList())
+        RaftClient.Builder nodes = ClientBuilderAccess.create()
                 .connector(address -> new NettyRaftService(
-                        HostAndPort.parse(address), cluster, limits, connections, credentials, threads));
+                        HostAndPort.parse(address), cluster, limits, connections, credentials, threads))
+                .builder()
+                .addresses(all.stream().map(HostAndPort::toString).toList());
         CapRequester connected =
                 new CapRequester(nodes, all.size() + MemberPoller.MAX_MEMBERS, requestTimeout, threads::close);
         Dispatcher.of(connected.client).followMembers(address -> cluster.identify(address, credentials.isPresent()));
@@ -214,7 +216,8 @@ public final class CapRequester implements AutoCloseable {
             return CompletableFuture.failedFuture(new InvalidRequestException(problem.get()));
         }
         Round round = new Round();
-        return client.askAny(
+        return Dispatcher.of(client)
+                .askAny(
                         CapRequests.encode(request.build(), requestTimeout.toMillis()),
                         request.getKind() == CapRequest.Kind.RENEW,
                         roundTimeout,

@@ -16,7 +16,6 @@ import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.MemoryBudget.Use;
-import io.balsa.raft.port.MemoryUse;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
@@ -89,7 +88,7 @@ class MapMemoryTest {
         }
 
         boolean isComplete() {
-            return MemoryUse.of(budget, List.of()).incomplete().isEmpty();
+            return budget.report(List.of()).incomplete().isEmpty();
         }
 
         long usedBytes() {

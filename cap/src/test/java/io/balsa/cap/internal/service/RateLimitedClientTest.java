@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cap.CapOptions;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
@@ -31,12 +32,13 @@ class RateLimitedClientTest {
     private RaftService server;
 
     @AutoClose
-    private final RaftClient client = RaftClient.builder()
-            .addresses(List.of("a"))
+    private final RaftClient client = ClientBuilderAccess.create()
             .connector(address -> request -> server.submit(request))
+            .timer(timer)
+            .builder()
+            .addresses(List.of("a"))
             .seed(7)
             .executor(Runnable::run)
-            .timer(timer)
             .build();
 
     private static final class VirtualTimer implements Timer {

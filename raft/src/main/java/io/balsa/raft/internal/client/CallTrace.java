@@ -1,10 +1,18 @@
 package io.balsa.raft.internal.client;
 
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RequestTrace;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** The span of one call of a client, with all its attempts. Its methods are called on threads of the client, so they must not block. */
 public interface CallTrace extends RequestTrace {
+    /** The span of a caller, as {@code CallTracing.here} returns it if it can have spans of calls below it. */
+    interface Parent extends Executor {
+        /** Begins the span of a call. */
+        CallTrace begin(ClientRequest request);
+    }
+
     /** An attempt at this server begins. */
     void sentTo(String address);
 

@@ -1,8 +1,11 @@
 package io.balsa.raft.internal.port;
 
+import io.balsa.raft.port.MemoryUse;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Divides the memory of a node among everything that clients can make it hold. Each limit on memory is a share of this budget, so the
@@ -11,6 +14,9 @@ import java.util.Map;
  * <p>Thread-safe.
  */
 public final class MemoryBudget {
+    /** In a {@link MemoryUse}, an empty share with this prefix marks the share of that name as incomplete. */
+    public static final String INCOMPLETE = "incomplete_";
+
     /** The smallest heap for which all shares fit together. On a smaller one, each still has the capacity for the largest request. */
     public static final long MIN_HEAP_BYTES = 256L << 20;
 
@@ -123,6 +129,19 @@ public final class MemoryBudget {
     /** The heap that this budget divides, in bytes. */
     public long heapBytes() {
         return heapBytes;
+    }
+
+    /** Reports what is used of this budget now. */
+    public MemoryUse report(List<MemoryUse.Part> state) {
+        Stream<MemoryUse.Share> used = Stream.of(Use.values())
+                .map(use -> new MemoryUse.Share(
+                        use.label(),
+                        Math.max(0, share(use).usedBytes()),
+                        share(use).limitBytes()));
+        Stream<MemoryUse.Share> incomplete = Stream.of(Use.values())
+                .filter(use -> share(use).isIncomplete())
+                .map(use -> new MemoryUse.Share(INCOMPLETE + use.label(), 0, 0));
+        return new MemoryUse(heapBytes, Stream.concat(used, incomplete).toList(), state);
     }
 
     /** The share for one use. */

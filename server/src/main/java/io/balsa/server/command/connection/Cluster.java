@@ -7,6 +7,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;
@@ -324,11 +325,12 @@ public class Cluster {
                 timeout().toMillis());
         try (NetworkThreads threads = NetworkThreads.create("admin", 1)) {
             Function<HostAndPort, NettyRaftService> connector = connector(limits, threads);
-            try (RaftClient client = settings.apply(RaftClient.builder())
+            try (RaftClient client = ClientBuilderAccess.of(settings.apply(RaftClient.builder()))
+                    .connector(address -> connector.apply(HostAndPort.parse(address)))
+                    .builder()
                     .addresses(resolve().nodes().stream()
                             .map(HostAndPort::toString)
                             .toList())
-                    .connector(address -> connector.apply(HostAndPort.parse(address)))
                     .executor(Runnable::run)
                     .build()) {
                 return request.apply(client).join();

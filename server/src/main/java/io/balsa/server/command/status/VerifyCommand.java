@@ -1,6 +1,7 @@
 package io.balsa.server.command.status;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.group.verify.VerifyRequests;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Verification;
@@ -55,9 +56,9 @@ public final class VerifyCommand extends OperatorCommand {
     private Verification request() {
         Duration timeout = cluster.hasOwnTimeout() ? cluster.timeout() : DEFAULT_TIMEOUT;
         Duration wait = timeout.plus(MARGIN);
-        ClientResponse.Answer answer = cluster.administer(
-                client -> client.attemptTimeout(wait),
-                client -> client.askAny(VerifyRequests.of(timeout), true, wait, VerifyCommand::interpret));
+        ClientResponse.Answer answer =
+                cluster.administer(client -> client.attemptTimeout(wait), client -> Dispatcher.of(client)
+                        .askAny(VerifyRequests.of(timeout), true, wait, VerifyCommand::interpret));
         return VerifyRequests.decode(answer.answer()).orElseThrow();
     }
 

@@ -11,15 +11,13 @@ final class MemoryReport {
 
     /** The parts are always the same, in the same order. */
     static MemoryUse of(MemoryBudget budget, HeapUse state) {
-        return MemoryUse.of(
-                budget,
-                List.of(
-                        new MemoryUse.Part("keys", state.keys()),
-                        new MemoryUse.Part("sessions", state.sessions()),
-                        new MemoryUse.Part("locks", state.locks()),
-                        new MemoryUse.Part("counters", state.counters()),
-                        new MemoryUse.Part("services", state.services()),
-                        new MemoryUse.Part("results", state.results()),
-                        new MemoryUse.Part("prepared", state.prepared())));
+        return budget.report(List.of(
+                new MemoryUse.Part("keys", state.keys()),
+                new MemoryUse.Part("sessions", state.sessions()),
+                new MemoryUse.Part("locks", state.locks()),
+                new MemoryUse.Part("counters", state.counters()),
+                new MemoryUse.Part("services", state.services()),
+                new MemoryUse.Part("results", state.results()),
+                new MemoryUse.Part("prepared", state.prepared())));
     }
 }

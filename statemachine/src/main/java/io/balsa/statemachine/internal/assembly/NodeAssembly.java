@@ -32,7 +32,6 @@ import io.balsa.raft.internal.storage.directory.StateKind;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemberMessages;
-import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.Responses;
 import io.balsa.statemachine.access.AuditLog;
 import io.balsa.statemachine.internal.client.StateMessages;
@@ -134,7 +133,7 @@ public final class NodeAssembly {
                 tls::certificateLife,
                 () -> new HostUsage(
                         Optional.of(commands.stateSize()),
-                        MemoryUse.of(memory, List.of()),
+                        memory.report(List.of()),
                         capacity.connections(clientLimits.maxConnections())),
                 ApplicationThreads.shared());
         watchTasks(monitor, parts.all(), tls);

@@ -5,6 +5,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
@@ -262,15 +263,16 @@ public final class NodeSessions implements AutoCloseable {
                 .forSessionTtlMillis(options.ttl().toMillis())
                 .withPurpose(ClientPurpose.MEMBER);
         RaftService checked = check.apply(service);
-        RaftClient client = RaftClient.builder()
-                .name(node.id().value())
+        RaftClient client = ClientBuilderAccess.create()
                 .service(clientAddress, checked)
-                .preferred(clientAddress)
                 .connector(address -> check.apply(memberAddresses
                         .apply(address)
                         .map(member -> new NettyRaftService(member, clusterId, GROUP, limits, tls, network))
                         .orElseGet(() ->
                                 new NettyRaftService(HostAndPort.parse(address), clusterId, limits, tls, network))))
+                .builder()
+                .name(node.id().value())
+                .preferred(clientAddress)
                 .executor(Runnable::run)
                 .tracing(options.tracing())
                 .build();

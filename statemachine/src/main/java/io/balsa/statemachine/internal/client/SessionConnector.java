@@ -2,6 +2,7 @@ package io.balsa.statemachine.internal.client;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.ClientMachines;
 import io.balsa.raft.internal.client.Durations;
@@ -77,14 +78,15 @@ public final class SessionConnector {
         NetworkThreads threads = NetworkThreads.create("session", 1);
         ClientCluster cluster = ClientCluster.of(options.clusterId(), servers, limits, tls, threads);
         ThreadTimer timer = machine.timer("balsa-client-session");
-        RaftClient client = RaftClient.builder()
-                .name("session")
-                .addresses(names)
+        RaftClient client = ClientBuilderAccess.create()
                 .connector(address -> machine.wayTo(
                         address,
                         new NettyRaftService(
                                 HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads)))
                 .timer(timer)
+                .builder()
+                .name("session")
+                .addresses(names)
                 .batchOn(machine.loopOn(turn -> threads.taskLoop().execute(turn)))
                 .executor(Runnable::run)
                 .attemptTimeout(attemptTimeout(options))

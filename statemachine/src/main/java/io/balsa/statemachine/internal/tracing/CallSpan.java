@@ -8,14 +8,14 @@ import io.opentelemetry.api.trace.StatusCode;
 import java.util.Optional;
 
 /** The span of a client's call. It has an event for each server that the client tried, and for each one that failed. */
-public final class CallSpan implements CallTrace {
+final class CallSpan implements CallTrace {
     private static final AttributeKey<String> SERVER = AttributeKey.stringKey("balsa.server");
     private static final AttributeKey<String> REASON = AttributeKey.stringKey("balsa.reason");
 
     private final Span span;
     private final byte[] traceParent;
 
-    public CallSpan(Span span) {
+    CallSpan(Span span) {
         this.span = span;
         this.traceParent = TraceParents.bytesOf(span.getSpanContext());
     }

@@ -207,8 +207,8 @@ public abstract class Call<T> extends ChargedCall {
 
     /** Called on the thread of the caller, whose span it continues. */
     final void traceIfWanted(CallTracing tracing) {
-        if (tracing.isWanted()) {
-            trace = tracing.begin(request(timeoutNanos));
+        if (tracing.isWanted() && tracing.here() instanceof CallTrace.Parent parent) {
+            trace = parent.begin(request(timeoutNanos));
         }
     }
 

@@ -10,7 +10,9 @@ import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.client.loop.Turns;
 import io.balsa.raft.internal.port.Backoff;
+import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -23,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The calls of one client, and what they share. The public methods may be called from any thread, and enqueue; everything else belongs to the
@@ -176,6 +179,22 @@ public final class Dispatcher {
     /** The state of the client's own node, if callers may read it directly. */
     public Optional<SharedState> sharedState() {
         return sharedState;
+    }
+
+    /**
+     * Asks a part of the servers that needs no leader. The client tries each known server once, in their order, and
+     * begins with the last one that served such a request.
+     *
+     * @param isIdempotent whether a change may go to the next server although this one may have made it
+     * @param interpreter maps each response to what it means: to {@link ClientResponse.Unavailable} if the next server
+     *     shall be tried. Called on a thread of the network, so it must not block
+     */
+    public CompletableFuture<ClientResponse.Answer> askAny(
+            ClientRequest.ForPart request,
+            boolean isIdempotent,
+            Duration timeout,
+            UnaryOperator<ClientResponse> interpreter) {
+        return submit(new PartCall(this, request, isIdempotent, Durations.toNanos(timeout), interpreter));
     }
 
     /** Starts a call of a direct user, within the limits of its kind. */

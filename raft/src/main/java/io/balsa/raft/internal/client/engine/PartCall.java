@@ -1,19 +1,18 @@
 package io.balsa.raft.internal.client.engine;
 
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Asks a part of the servers that needs no leader; see {@link RaftClient#askAny}. */
-public final class PartCall extends Call<ClientResponse.Answer> {
+/** Asks a part of the servers that needs no leader; see {@link Dispatcher#askAny}. */
+final class PartCall extends Call<ClientResponse.Answer> {
     private final ClientRequest.ForPart request;
     private final boolean isIdempotent;
     private final UnaryOperator<ClientResponse> interpreter;
 
-    public PartCall(
+    PartCall(
             Dispatcher dispatcher,
             ClientRequest.ForPart request,
             boolean isIdempotent,

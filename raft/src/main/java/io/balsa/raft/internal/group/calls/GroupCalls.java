@@ -5,6 +5,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.engine.MemberChanges;
 import io.balsa.raft.internal.group.reads.FunctionReads;
@@ -44,19 +45,21 @@ public final class GroupCalls implements AutoCloseable {
         this.divergence = divergence;
         // The service of this node, which may start later.
         RaftService node = port.clients().service(group);
-        commands = RaftClient.builder()
-                .name(group)
+        commands = ClientBuilderAccess.create()
                 .service(port.address(), node)
                 .connector(leader -> port.links().to(leader, group))
+                .timer(port.timer().shared())
+                .builder()
+                .name(group)
                 .batchOn(port.threads().taskLoop()::execute)
                 .executor(port.answers())
-                .timer(port.timer().shared())
                 .build();
-        reads = RaftClient.builder()
-                .name(group + "-reads")
+        reads = ClientBuilderAccess.create()
                 .service(port.address(), request -> node.submit(request).thenApply(GroupCalls::withoutHint))
-                .executor(port.answers())
                 .timer(port.timer().shared())
+                .builder()
+                .name(group + "-reads")
+                .executor(port.answers())
                 .build();
         session = new GroupSession(commands, reads, Optional.of(port.address()));
         memberChanges = new MemberChanges(commands, port.address(), port.timer());

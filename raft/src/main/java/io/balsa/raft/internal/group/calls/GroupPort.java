@@ -28,7 +28,6 @@ import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.state.hosted.CloseBudget;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.MemoryUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +112,7 @@ public record GroupPort(
                         tls::certificateLife,
                         () -> new HostUsage(
                                 Optional.empty(),
-                                MemoryUse.of(memory, List.of()),
+                                memory.report(List.of()),
                                 capacity.connections(limits.maxConnections())),
                         ApplicationThreads.shared()));
         parts.reportTasksTo(port.monitor.services());

@@ -6,6 +6,7 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.health.ApplyCost;
 import io.balsa.raft.internal.health.NextLeader;
@@ -31,11 +32,12 @@ class CommandWindowTest {
     private final FakeService server = new FakeService();
 
     @AutoClose
-    private final RaftClient client = RaftClient.builder()
+    private final RaftClient client = ClientBuilderAccess.create()
             .service("a", server)
+            .timer(time)
+            .builder()
             .executor(Runnable::run)
             .attemptTimeout(Duration.ofMinutes(1))
-            .timer(time)
             .build();
 
     private final Loop loop = Dispatcher.of(client).loop();

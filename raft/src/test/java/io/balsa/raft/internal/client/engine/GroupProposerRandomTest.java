@@ -7,6 +7,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.state.sessions.GroupSessions;
@@ -96,10 +97,11 @@ class GroupProposerRandomTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             FakeTimer time = new FakeTimer();
             Group group = new Group();
-            try (RaftClient client = RaftClient.builder()
+            try (RaftClient client = ClientBuilderAccess.create()
                     .service("a", group)
-                    .executor(Runnable::run)
                     .timer(time)
+                    .builder()
+                    .executor(Runnable::run)
                     .seed(seed)
                     .build()) {
                 GroupProposer proposer =
@@ -113,10 +115,11 @@ class GroupProposerRandomTest {
     @CsvSource({"10, 60 60", "1048576, 60 17 17 17 9"})
     void onlyLargeResultsLimitTheCommandsPerRoundTrip(int resultBytes, String expected) {
         Group group = new Group();
-        try (RaftClient client = RaftClient.builder()
+        try (RaftClient client = ClientBuilderAccess.create()
                 .service("a", group)
-                .executor(Runnable::run)
                 .timer(new FakeTimer())
+                .builder()
+                .executor(Runnable::run)
                 .build()) {
             GroupProposer proposer = new GroupProposer(client, Optional.empty(), index -> {});
             StringJoiner rounds = new StringJoiner(" ");

@@ -8,6 +8,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -85,12 +86,13 @@ class MemberPollerTest implements MemberPoller.Servers {
     }
 
     private void connect(String... addresses) {
-        client = RaftClient.builder()
-                .addresses(List.of(addresses))
+        client = ClientBuilderAccess.create()
                 .connector(this::connectionTo)
+                .timer(timer.shared())
+                .builder()
+                .addresses(List.of(addresses))
                 .seed(7)
                 .executor(Runnable::run)
-                .timer(timer.shared())
                 .build();
         Dispatcher.of(client).followMembers(this);
     }
@@ -149,8 +151,12 @@ class MemberPollerTest implements MemberPoller.Servers {
     }
 
     private CompletableFuture<ClientResponse.Answer> askAny() {
-        return client.askAny(
-                new ClientRequest.ForPart("maps", new byte[0], true, 1), false, TIMEOUT, UnaryOperator.identity());
+        return Dispatcher.of(client)
+                .askAny(
+                        new ClientRequest.ForPart("maps", new byte[0], true, 1),
+                        false,
+                        TIMEOUT,
+                        UnaryOperator.identity());
     }
 
     /** The servers that a read tries in one round if none serves it. */

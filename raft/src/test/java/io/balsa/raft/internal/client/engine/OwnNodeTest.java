@@ -6,6 +6,7 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
@@ -28,13 +29,14 @@ class OwnNodeTest {
     private final FakeTimer timer = new FakeTimer();
     private final FakeService own = new FakeService();
     private final FakeService leader = new FakeService().answers(FROM_LEADER);
-    private final RaftClient client = RaftClient.builder()
+    private final RaftClient client = ClientBuilderAccess.create()
             .service("own", own)
             .service("leader", leader)
-            .preferred("own")
             .connector(address -> leader)
-            .executor(Runnable::run)
             .timer(timer)
+            .builder()
+            .preferred("own")
+            .executor(Runnable::run)
             .build();
     private final Dispatcher dispatcher = Dispatcher.of(client);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientResponse;
@@ -32,10 +33,11 @@ class BatchResultsTest {
     private final FakeTimer clock = new FakeTimer();
     private final FakeTimer alarms = new FakeTimer();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final RaftClient client = RaftClient.builder()
+    private final RaftClient client = ClientBuilderAccess.create()
             .service("a", request -> new CompletableFuture<>())
-            .executor(this::execute)
             .timer(clock)
+            .builder()
+            .executor(this::execute)
             .maxPending(SIZE, 1 << 20)
             .build();
     private final List<Integer> completed = new ArrayList<>();

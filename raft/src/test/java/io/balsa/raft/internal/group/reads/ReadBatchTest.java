@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,15 +22,16 @@ class ReadBatchTest {
     @Test
     void aResultThatCannotBeHandedToTheExecutorStillCompletesItsRead() {
         AtomicBoolean fails = new AtomicBoolean();
-        try (RaftClient client = RaftClient.builder()
+        try (RaftClient client = ClientBuilderAccess.create()
                 .service("a", request -> new CompletableFuture<>())
+                .timer(new FakeTimer())
+                .builder()
                 .executor(task -> {
                     if (fails.getAndSet(false)) {
                         throw new StackOverflowError();
                     }
                     task.run();
                 })
-                .timer(new FakeTimer())
                 .build()) {
             List<FunctionBatch> sent = new ArrayList<>();
             FunctionReads<String> reads = new FunctionReads<>(

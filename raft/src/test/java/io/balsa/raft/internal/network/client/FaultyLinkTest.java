@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.network.FakeService;
 import io.balsa.raft.internal.network.Patience;
 import io.balsa.raft.internal.network.server.NettyServiceServer;
@@ -65,9 +66,10 @@ class FaultyLinkTest {
         ServiceConnectionLimits limits = new ServiceConnectionLimits(
                         4 << 20, timeout.toMillis(), never, never, never, 50)
                 .forSessionTtlMillis(ttlMillis);
-        client = RaftClient.builder()
-                .addresses(List.of(proxy.address().toString()))
+        client = ClientBuilderAccess.create()
                 .connector(address -> new NettyRaftService(HostAndPort.parse(address), "", limits))
+                .builder()
+                .addresses(List.of(proxy.address().toString()))
                 .attemptTimeout(timeout)
                 .executor(Runnable::run)
                 .build();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -374,9 +375,10 @@ class ServerLinkTest {
     }
 
     private CompletableFuture<?> callWithFiveSeconds() {
-        RaftClient client = RaftClient.builder()
+        RaftClient client = ClientBuilderAccess.create()
                 .service("a", link)
                 .timer(loop)
+                .builder()
                 .executor(Runnable::run)
                 .build();
         var call = client.propose(new byte[1], Duration.ofSeconds(5), true);

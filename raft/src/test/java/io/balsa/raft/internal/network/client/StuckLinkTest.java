@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.server.NettyServiceServer;
@@ -84,9 +85,10 @@ class StuckLinkTest {
             ClientCluster cluster = ClientCluster.of("shop", List.of(balancer.address()), limits, Tls.NONE, threads);
             NettyRaftService connection =
                     new NettyRaftService(balancer.address(), cluster, limits, Tls.NONE, Optional.empty(), threads);
-            try (RaftClient client = RaftClient.builder()
-                    .addresses(List.of(balancer.address().toString()))
+            try (RaftClient client = ClientBuilderAccess.create()
                     .connector(address -> connection)
+                    .builder()
+                    .addresses(List.of(balancer.address().toString()))
                     .executor(Runnable::run)
                     .build()) {
                 assertThat(connection.submit(new ClientRequest.Status()).join()).isEqualTo(NO_LEADER);

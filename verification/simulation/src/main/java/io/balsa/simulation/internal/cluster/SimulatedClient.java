@@ -1,6 +1,7 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
@@ -193,17 +194,19 @@ public final class SimulatedClient implements ClientProcess {
         if (!delays.isEmbedded()) {
             client.batchOn(turn -> world.after(delays.nextNanos(), () -> whenAwake(turn)));
         }
-        return client.name(name)
+        return ClientBuilderAccess.of(client)
+                .connector(address -> balancer.<RaftService>map(there -> request -> submit(there, address, request))
+                        .orElseGet(() -> new Link(address)))
+                .timer(new ClientTimer())
+                .builder()
+                .name(name)
                 .addresses(
                         balancer.isPresent()
                                 ? List.of(SimulatedBalancer.ADDRESS)
                                 : cluster.get().clientAddresses())
-                .connector(address -> balancer.<RaftService>map(there -> request -> submit(there, address, request))
-                        .orElseGet(() -> new Link(address)))
                 .executor(Runnable::run)
                 .attemptTimeout(Duration.ofMillis(700))
                 .seed(random.nextLong())
-                .timer(new ClientTimer())
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.balsa.simulation.internal.scenarios;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.Fault;
@@ -113,21 +114,22 @@ public final class FaultyPaths {
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
                 .withRequestTimeoutMillis(REQUEST_TIMEOUT.toMillis())
                 .forSessionTtlMillis(ttl.toMillis());
-        return RaftClient.builder()
-                .addresses(
-                        random.nextBoolean()
-                                ? cluster.clientAddresses()
-                                : List.of(leader().orElseThrow().clientAddress()))
+        return ClientBuilderAccess.create()
                 .connector(address -> path.linkTo(
                         cluster.nodes().stream()
                                 .filter(node -> node.clientAddress().equals(address))
                                 .findFirst()
                                 .orElseThrow(),
                         limits))
+                .timer(process.timer())
+                .builder()
+                .addresses(
+                        random.nextBoolean()
+                                ? cluster.clientAddresses()
+                                : List.of(leader().orElseThrow().clientAddress()))
                 .executor(Runnable::run)
                 .attemptTimeout(ATTEMPT_TIMEOUT)
                 .seed(random.nextLong())
-                .timer(process.timer())
                 .build();
     }
 

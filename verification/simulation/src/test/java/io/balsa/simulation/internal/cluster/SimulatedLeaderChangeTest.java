@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.engine.GroupProposer;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;
@@ -267,16 +268,17 @@ class SimulatedLeaderChangeTest {
 
         Writer(Site site) {
             SimulatedClient process = new SimulatedClient(() -> cluster, 0, "writer" + writers.size());
-            RaftClient.Builder builder = RaftClient.builder()
+            RaftClient.Builder builder = ClientBuilderAccess.create()
                     .connector(SimulatedLeaderChangeTest.this::linkTo)
+                    .timer(process.timer())
+                    .builder()
                     .executor(Runnable::run)
-                    .seed(process.random().nextLong())
-                    .timer(process.timer());
+                    .seed(process.random().nextLong());
             if (site == Site.REMOTE) {
                 builder.addresses(cluster.clientAddresses());
             } else {
                 SimulatedNode own = site == Site.LEADER ? leader : others().get(site == Site.SUCCESSOR ? 0 : 1);
-                builder.service(own.clientAddress(), request -> submit(own, request));
+                ClientBuilderAccess.of(builder).service(own.clientAddress(), request -> submit(own, request));
             }
             command = product == Product.GROUP ? proposer(builder.build()) : session(builder.build(), process);
             CompletableFuture<Long> first = command.get();

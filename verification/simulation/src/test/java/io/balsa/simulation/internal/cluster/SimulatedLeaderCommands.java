@@ -4,6 +4,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.engine.GroupProposer;
 import io.balsa.raft.internal.node.RaftNode;
@@ -162,15 +163,16 @@ public final class SimulatedLeaderCommands implements Workload {
             index = server.index();
             isGone = gone;
             random = context.random("member " + process);
-            RaftClient client = RaftClient.builder()
+            RaftClient client = ClientBuilderAccess.create()
                     .service(server.clientAddress(), request -> {
                         cluster.ledger().arrived(request);
                         return node.submit(request);
                     })
                     .connector(this::connect)
+                    .timer(this)
+                    .builder()
                     .batchOn(this::soon)
                     .executor(this::soon)
-                    .timer(this)
                     .seed(random.nextLong())
                     .build();
             proposer = new GroupProposer(client, Optional.of(server.clientAddress()), index -> {});

@@ -7,15 +7,16 @@ import static io.balsa.simulation.internal.cluster.ReadingCluster.submit;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.group.reads.FunctionReads;
+import io.balsa.raft.internal.node.NodeBatches;
 import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.platform.threads.Task;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.platform.threads.TaskSlot;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.state.hosted.HostedMachine;
-import io.balsa.raft.internal.node.NodeBatches;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.simulation.CounterMachine;
@@ -128,10 +129,11 @@ public final class SimulatedReadBatches {
 
         @Override
         public void embed(SimulatedNode server, RaftNode node, BooleanSupplier isGone) {
-            RaftClient client = RaftClient.builder()
+            RaftClient client = ClientBuilderAccess.create()
                     .service(server.clientAddress(), node)
-                    .executor(task -> schedule(MICRO, task))
                     .timer(this)
+                    .builder()
+                    .executor(task -> schedule(MICRO, task))
                     .seed(random.nextLong())
                     .build();
             reads = new FunctionReads<>(

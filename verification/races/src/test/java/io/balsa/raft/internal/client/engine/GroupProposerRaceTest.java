@@ -4,6 +4,7 @@ import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
 import io.balsa.races.Timers;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 class GroupProposerRaceTest extends RaceTest {
     @Override
     protected void scenario(Threads threads) {
-        RaftClient client = RaftClient.builder()
+        RaftClient client = ClientBuilderAccess.create()
                 .service("a", request -> new CompletableFuture<>())
-                .executor(Runnable::run)
                 .timer(new Timers(task -> {}))
+                .builder()
+                .executor(Runnable::run)
                 .seed(1)
                 .build();
         GroupProposer proposer = new GroupProposer(client, Optional.of("a"), index -> {});

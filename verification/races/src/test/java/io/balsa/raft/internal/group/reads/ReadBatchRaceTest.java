@@ -5,6 +5,7 @@ import io.balsa.races.Threads;
 import io.balsa.races.Timers;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayDeque;
@@ -22,14 +23,15 @@ class ReadBatchRaceTest extends RaceTest {
     @Override
     protected void scenario(Threads threads) {
         Queue<Runnable> completions = new ArrayDeque<>();
-        RaftClient client = RaftClient.builder()
+        RaftClient client = ClientBuilderAccess.create()
                 .service("a", request -> new CompletableFuture<>())
+                .timer(new Timers(task -> {}))
+                .builder()
                 .executor(task -> {
                     synchronized (completions) {
                         completions.add(task);
                     }
                 })
-                .timer(new Timers(task -> {}))
                 .seed(1)
                 .build();
         List<FunctionBatch> sent = new ArrayList<>();

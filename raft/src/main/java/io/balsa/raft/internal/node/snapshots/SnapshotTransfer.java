@@ -122,7 +122,7 @@ public final class SnapshotTransfer implements Task {
     private volatile SnapshotMetadata received;
 
     /**
-     * @param backupBytes see {@link MemoryLimits#backupBytes()}; the chunks for a follower have a share of the same size
+     * @param backupBytes see {@code MemoryLimits.backupBytes}; the chunks for a follower have a share of the same size
      * @param isObsolete see {@link LogRetention#isObsolete}
      * @param wakeup signals this task
      * @param reports passes reports to the core

@@ -3,7 +3,7 @@ package io.balsa.server.http;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.StateClient;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 
 /** A page about the node and its cluster. */
 @FunctionalInterface
@@ -31,7 +31,7 @@ public interface NodePage {
      * @param bytes the memory that the page can hold
      * @param showsValues see {@link #showsValues}
      */
-    static NodePage large(ToLongFunction<ApiRequest> bytes, boolean showsValues, NodePage page) {
+    static NodePage large(ToLongBiFunction<CoordinationNode, ApiRequest> bytes, boolean showsValues, NodePage page) {
         return new NodePage() {
             @Override
             public Page page(CoordinationNode node, StateClient client, ApiRequest request) {
@@ -40,7 +40,7 @@ public interface NodePage {
 
             @Override
             public CompletableFuture<Page> begin(CoordinationNode node, StateClient client, ApiRequest request) {
-                return request.withCapacity(bytes.applyAsLong(request), () -> page.begin(node, client, request));
+                return request.withCapacity(bytes.applyAsLong(node, request), () -> page.begin(node, client, request));
             }
 
             @Override

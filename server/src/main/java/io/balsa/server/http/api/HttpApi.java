@@ -91,7 +91,7 @@ public final class HttpApi {
 
     private static Route list(String path, Inputs inputs, Content content) {
         NodePage page = (node, client, request) -> Page.json(content.of(node, client, request));
-        return new Api.Shown(path, inputs, NodePage.large(request -> LIST_MEMORY_BYTES, false, page));
+        return new Api.Shown(path, inputs, NodePage.large((node, request) -> LIST_MEMORY_BYTES, false, page));
     }
 
     private static Map<String, Object> status(CoordinationNode node) {

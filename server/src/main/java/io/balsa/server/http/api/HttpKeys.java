@@ -10,6 +10,7 @@ import io.balsa.server.http.Inputs;
 import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.KeyJson;
+import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyRange;
@@ -43,18 +44,26 @@ final class HttpKeys {
                     Inputs.NONE.optionalOrEmpty("prefix").optional("consistency"),
                     HttpKeys::count));
 
-    /** The heap of a listed key with the longest name, without its value. */
-    private static final long KEY_MEMORY_BYTES = 176 + 2 * StateLimit.KEY_BYTES.value();
+    /** The heap of a listed key without its name and its value. */
+    private static final long KEY_MEMORY_BYTES = 176;
 
     private HttpKeys() {}
 
-    /** The memory that a page can take while it is read: its values are held encoded, decoded and as strings. */
+    /** The memory that a page of the longest possible keys can take while it is read. */
     static long memoryOf(long keys, long valueBytes) {
-        return keys * KEY_MEMORY_BYTES + 3 * Math.min(keys * valueBytes, StateLimit.ANSWER_BYTES.value());
+        return memoryOf(keys, StateLimit.KEY_BYTES.value(), valueBytes);
     }
 
-    private static long memoryOf(ApiRequest request) {
-        return memoryOf(limit(request), valueBytes(request));
+    /** The names of a page are held encoded and decoded, and its values also as strings. */
+    static long memoryOf(long keys, long keyBytes, long valueBytes) {
+        return keys * (KEY_MEMORY_BYTES + 2 * keyBytes)
+                + 3 * Math.min(keys * valueBytes, StateLimit.ANSWER_BYTES.value());
+    }
+
+    /** Only a node that has long keys reserves memory for them, so that other lists stay small reservations. */
+    private static long memoryOf(CoordinationNode node, ApiRequest request) {
+        int storedBytes = CoordinationNodeAccess.running(node).stateMachine().maxKeyBytes();
+        return memoryOf(limit(request), Math.max(StateLimit.NAME_BYTES.value(), storedBytes), valueBytes(request));
     }
 
     private static int limit(ApiRequest request) {

@@ -33,7 +33,7 @@ final class PrometheusPage {
             "/v1/services/prometheus",
             Inputs.NONE.optional("name"),
             NodePage.large(
-                    request -> MEMORY_BYTES,
+                    (node, request) -> MEMORY_BYTES,
                     false,
                     (node, client, request) -> of(client, request.parameter("name", Services.ALL))));
 

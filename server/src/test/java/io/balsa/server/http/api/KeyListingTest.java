@@ -18,4 +18,11 @@ class KeyListingTest {
 
         assertThat(largest).isLessThanOrEqualTo(SMALL_BYTES);
     }
+
+    @Test
+    void onlyLongKeysMakeAListOfMiddleSizeWaitBehindLargeValues() {
+        assertThat(HttpKeys.memoryOf(72, 512, HttpKeys.VALUE_BYTES)).isLessThanOrEqualTo(SMALL_BYTES);
+        assertThat(HttpKeys.memoryOf(100, 512, 0)).isLessThanOrEqualTo(SMALL_BYTES);
+        assertThat(HttpKeys.memoryOf(100, 2_048, 0)).isGreaterThan(100 * 2 * 2_048);
+    }
 }

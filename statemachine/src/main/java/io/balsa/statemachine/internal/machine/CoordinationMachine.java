@@ -291,6 +291,11 @@ public final class CoordinationMachine implements StateMachine, Verifiable {
         return largeValues.maxBytesOf(key);
     }
 
+    /** An upper bound of the bytes of each key in the state and its history. Callable from any thread. */
+    public int maxKeyBytes() {
+        return largeValues.maxKeyBytes();
+    }
+
     /** The term of the last entry that was applied; 0 before the first one. Callable from any thread. */
     public long appliedTerm() {
         return appliedTerm;

@@ -1,2 +1,2 @@
-/** What each operation of a command is, in one table that servers and clients share: {@link OperationTraits}. */
+/** The rules of operations that servers and clients share, most of them in one table: {@link OperationTraits}. */
 package io.balsa.statemachine.internal.operation;

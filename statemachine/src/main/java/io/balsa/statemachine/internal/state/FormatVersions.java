@@ -133,6 +133,11 @@ public final class FormatVersions {
         return Math.max(neededByFields(command), LongKeys.areIn(command) ? WITH_LONG_KEYS : FIRST);
     }
 
+    /** Whether a command needs {@link #WITH_LONG_KEYS} for its keys. */
+    public static boolean hasLongKeys(CommandOrBuilder command) {
+        return LongKeys.areIn(command);
+    }
+
     private static int neededByFields(CommandOrBuilder command) {
         if (command.hasChangeAccess() && command.getChangeAccess().hasPrepareUser()) {
             return WITH_PREPARED_USERS;

@@ -7,13 +7,13 @@ import io.balsa.statemachine.internal.proto.Transact;
 import java.nio.charset.StandardCharsets;
 
 /** Finds keys that are longer than a name may be. They need {@link FormatVersions#WITH_LONG_KEYS}. */
-public final class LongKeys {
+final class LongKeys {
     private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
 
     private LongKeys() {}
 
     /** Whether a command names a long key, or a long prefix of keys. */
-    public static boolean areIn(CommandOrBuilder command) {
+    static boolean areIn(CommandOrBuilder command) {
         return switch (command.getOperationCase()) {
             case PUT -> isLong(command.getPut().getKey());
             case DELETE -> isLong(command.getDelete().getKey());

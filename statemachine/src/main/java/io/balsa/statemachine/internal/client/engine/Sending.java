@@ -18,7 +18,6 @@ import io.balsa.statemachine.internal.proto.Command;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.state.FormatVersions;
-import io.balsa.statemachine.internal.state.LongKeys;
 import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -388,7 +387,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
 
     /** A leader rejects a long key by the format of its command, which tells the caller nothing. */
     private String subjectOf(RequestException failure) {
-        return failure instanceof MalformedRequestException && LongKeys.areIn(command)
+        return failure instanceof MalformedRequestException && FormatVersions.hasLongKeys(command)
                 ? operation.what() + " with a key of more than " + StateLimit.NAME_BYTES.value() + " bytes"
                 : operation.what();
     }

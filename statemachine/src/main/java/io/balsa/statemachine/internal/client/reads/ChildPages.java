@@ -7,7 +7,7 @@ import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.KeyList;
 import io.balsa.statemachine.internal.proto.ListKeys;
 import io.balsa.statemachine.internal.proto.ListedKey;
-import io.balsa.statemachine.internal.state.KeyFolders;
+import io.balsa.statemachine.internal.operation.KeyFolders;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.keys.KeyQueries;
 import io.balsa.statemachine.session.InvalidRequestException;

@@ -12,7 +12,7 @@ import io.balsa.statemachine.internal.proto.ListKeys;
 import io.balsa.statemachine.internal.proto.ListedKey;
 import io.balsa.statemachine.internal.proto.WatchKey;
 import io.balsa.statemachine.internal.proto.WatchKeys;
-import io.balsa.statemachine.internal.state.KeyFolders;
+import io.balsa.statemachine.internal.operation.KeyFolders;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.sessions.EndingValue;
 import io.balsa.statemachine.internal.state.sessions.KeyChange;

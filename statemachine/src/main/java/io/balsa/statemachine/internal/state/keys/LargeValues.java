@@ -7,6 +7,7 @@ import java.util.Map;
 
 /**
  * The sizes of the large values by key, present and prepared ones. A leader bounds the result of a command by them before it proposes it.
+ * The size of the longest key bounds a list in the same way.
  *
  * <p>Changed by the thread of the state machine, and read by any thread.
  */
@@ -16,18 +17,29 @@ public final class LargeValues {
 
     private final Map<String, Integer> bytesByKey = Collections.synchronizedMap(new HashMap<>());
 
+    /** It never falls, since the history may still have a deleted key. */
+    private volatile int maxKeyBytes;
+
     /**
      * Counts a value if it is large.
      *
      * @param sign 1 for a value that is added, -1 for one that is removed
      */
     public void count(byte[] key, int valueBytes, int sign) {
+        if (key.length > maxKeyBytes) {
+            maxKeyBytes = key.length;
+        }
         if (valueBytes > SMALL_BYTES) {
             bytesByKey.merge(
                     new String(key, StandardCharsets.UTF_8),
                     sign * valueBytes,
                     (before, change) -> before + change == 0 ? null : before + change);
         }
+    }
+
+    /** An upper bound of the size of each key. */
+    public int maxKeyBytes() {
+        return maxKeyBytes;
     }
 
     /** An upper bound of the size of the key's value. */

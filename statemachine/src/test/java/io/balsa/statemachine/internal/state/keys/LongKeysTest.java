@@ -71,6 +71,18 @@ class LongKeysTest {
         }
     }
 
+    @Test
+    void theLongestKeyIsKnownAlsoAfterARestore() {
+        replica.uses(FormatVersions.WITH_LONG_KEYS);
+        alice.puts("short", "value");
+        assertThat(replica.machine().maxKeyBytes()).isEqualTo(5);
+
+        alice.puts(LONGEST, "value");
+        alice.puts("short", "other");
+        assertThat(replica.machine().maxKeyBytes()).isEqualTo(2_048);
+        assertThat(replica.restored().machine().maxKeyBytes()).isEqualTo(2_048);
+    }
+
     private static Put.Builder put(String key) {
         return Put.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8("value"));
     }

@@ -1,4 +1,4 @@
-package io.balsa.statemachine.internal.state;
+package io.balsa.statemachine.internal.operation;
 
 import java.util.Optional;
 

@@ -567,7 +567,7 @@
             <legacyMode>true</legacyMode>
             <detectLinks>false</detectLinks>
             <detectJavaApiLink>false</detectJavaApiLink>
-            <!-- The API of applications is everything else, except a few types that are tagged @hidden. -->
+            <!-- The API of applications is everything else. -->
             <sourceFileExcludes>
               <exclude>**/internal/**</exclude>
             </sourceFileExcludes>

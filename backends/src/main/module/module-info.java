@@ -11,19 +11,16 @@ module io.balsa.backends {
     requires static lettuce.core;
     requires static zookeeper;
 
-    exports io.balsa.backends to
+    exports io.balsa.backends.internal.base to
             io.balsa.discovery,
             io.balsa.lock;
-    exports io.balsa.backends.consul to
+    exports io.balsa.backends.internal.consul to
             io.balsa.discovery,
             io.balsa.lock;
     exports io.balsa.backends.internal.redis to
             io.balsa.discovery,
             io.balsa.lock;
-    exports io.balsa.backends.redis to
-            io.balsa.discovery,
-            io.balsa.lock;
-    exports io.balsa.backends.zookeeper to
+    exports io.balsa.backends.internal.zookeeper to
             io.balsa.discovery,
             io.balsa.lock;
 }

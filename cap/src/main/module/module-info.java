@@ -17,6 +17,10 @@ module io.balsa.cap {
     exports io.balsa.cap.map;
     exports io.balsa.cap.map.registry;
 
+    // For Balsa's own modules.
+    exports io.balsa.cap.internal.service to
+            io.balsa.spring;
+
     // Protobuf calls the methods of generated classes by reflection.
     exports io.balsa.cap.internal.proto to
             com.google.protobuf;

@@ -65,6 +65,8 @@ module io.balsa.raft {
             io.balsa.lock,
             io.balsa.statemachine,
             io.balsa.transaction;
+    exports io.balsa.raft.internal.client.loop to
+            io.balsa.statemachine;
     exports io.balsa.raft.internal.core to
             io.balsa.simulation,
             io.balsa.statemachine;
@@ -72,6 +74,8 @@ module io.balsa.raft {
             io.balsa.spring,
             io.balsa.statemachine,
             io.balsa.transaction;
+    exports io.balsa.raft.internal.group.settings to
+            io.balsa.statemachine;
     exports io.balsa.raft.internal.group.verify to
             io.balsa.statemachine;
     exports io.balsa.raft.internal.health to
@@ -83,7 +87,6 @@ module io.balsa.raft {
     exports io.balsa.raft.internal.members to
             io.balsa.statemachine;
     exports io.balsa.raft.internal.memory to
-            io.balsa.statemachine,
             io.balsa.testing;
     exports io.balsa.raft.internal.network.client to
             io.balsa.cap,
@@ -104,6 +107,11 @@ module io.balsa.raft {
             io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.internal.node to
+            io.balsa.simulation,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.node.leadership to
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.node.snapshots to
             io.balsa.simulation;
     exports io.balsa.raft.internal.peers to
             io.balsa.cap,
@@ -123,8 +131,7 @@ module io.balsa.raft {
             io.balsa.statemachine,
             io.balsa.transaction;
     exports io.balsa.raft.internal.platform.threads to
-            io.balsa.simulation,
-            io.balsa.statemachine;
+            io.balsa.simulation;
     exports io.balsa.raft.internal.port to
             io.balsa.backends,
             io.balsa.cap,
@@ -135,6 +142,13 @@ module io.balsa.raft {
             io.balsa.statemachine,
             io.balsa.testing,
             io.balsa.transaction;
+    exports io.balsa.raft.internal.port.storage to
+            io.balsa.simulation,
+            io.balsa.spring,
+            io.balsa.statemachine;
+    exports io.balsa.raft.internal.port.transport to
+            io.balsa.simulation,
+            io.balsa.statemachine;
     exports io.balsa.raft.internal.state.hosted to
             io.balsa.simulation;
     exports io.balsa.raft.internal.state.sessions to

@@ -19,16 +19,25 @@ module io.balsa.statemachine {
     // For Balsa's own modules.
     exports io.balsa.statemachine.internal.access to
             io.balsa.cap;
+    exports io.balsa.statemachine.internal.assembly to
+            io.balsa.cap,
+            io.balsa.spring;
+    exports io.balsa.statemachine.internal.client to
+            io.balsa.lock,
+            io.balsa.testing,
+            io.balsa.transaction;
     exports io.balsa.statemachine.internal.client.engine to
             io.balsa.cap;
+    exports io.balsa.statemachine.internal.local to
+            io.balsa.testing;
+    exports io.balsa.statemachine.internal.machine to
+            io.balsa.simulation;
     exports io.balsa.statemachine.internal.node to
             io.balsa.cap,
             io.balsa.contracts,
             io.balsa.simulation;
     exports io.balsa.statemachine.internal.services to
             io.balsa.discovery;
-    exports io.balsa.statemachine.internal.snapshot to
-            io.balsa.simulation;
     exports io.balsa.statemachine.internal.state to
             io.balsa.simulation,
             io.balsa.transaction;

@@ -9,6 +9,10 @@ module io.balsa.transaction {
     exports io.balsa.transaction.groups;
     exports io.balsa.transaction.saga;
 
+    // For Balsa's own modules.
+    exports io.balsa.transaction.internal.groups to
+            io.balsa.simulation;
+
     // Protobuf calls the methods of generated classes by reflection.
     exports io.balsa.transaction.internal.proto to
             com.google.protobuf;

@@ -16,6 +16,7 @@ import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.raft.internal.port.NettyVersions;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.Clock;
+import io.balsa.statemachine.internal.client.SessionMachines;
 import io.balsa.statemachine.internal.state.FormatVersions;
 import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.stream.Stream;
@@ -99,6 +100,7 @@ class LockArchitectureTest {
                 .resideInAPackage(locks)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(allowed)
+                        .or(equivalentTo(SessionMachines.class))
                         .or(equivalentTo(Backoff.class))
                         .or(equivalentTo(Clock.class))
                         .or(equivalentTo(DaemonThreads.class))
@@ -144,7 +146,8 @@ class LockArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                             "io.balsa.statemachine",
-                            "io.balsa.statemachine..node",
+                            "io.balsa.statemachine..node..",
+                            "io.balsa.statemachine.internal.machine",
                             "io.balsa.statemachine.internal.snapshot",
                             "io.balsa.statemachine.internal.state..",
                             "io.balsa.raft..node..",

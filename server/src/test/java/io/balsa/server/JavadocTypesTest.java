@@ -27,20 +27,6 @@ class JavadocTypesTest {
     private static final Set<String> HOMONYMS =
             Set.of("Clock", "Counter", "Election", "Host", "Retry", "ServiceRegistry", "Version");
 
-    /** They can't leave a package of the API, and their tag says why. */
-    private static final Set<String> HIDDEN = Set.of(
-            "io.balsa.cap.gossip.GossipNode",
-            "io.balsa.cap.internal.gossip.core.MapReplica",
-            "io.balsa.raft.internal.local.LocalGroup",
-            "io.balsa.raft.client.CallTracing",
-            "io.balsa.raft.port.Clock",
-            "io.balsa.raft.internal.storage.encryption.DataEncryption",
-            "io.balsa.raft.internal.storage.encryption.KeyUses",
-            "io.balsa.raft.internal.network.tls.PemFiles",
-            "io.balsa.simulation.history.HistoryReader",
-            "io.balsa.statemachine.internal.assembly.ConfiguredNodes",
-            "io.balsa.statemachine.internal.local.LocalCluster");
-
     private static final List<PublicType> TYPES = find("<module>([^<]+?)(?:/pom\\.xml)?</module>", text("pom.xml"))
             .filter(module -> !text(module + "/pom.xml").contains("<maven.deploy.skip>true"))
             .flatMap(module -> sourcesIn(Repository.file(module).resolve("src/main/java")))
@@ -55,19 +41,20 @@ class JavadocTypesTest {
             String simpleName = source.file().getFileName().toString().replace(".java", "");
             String header = source.text().substring(0, source.text().indexOf("\npublic "));
             String name = find("package ([\\w.]+);", header).findFirst().orElseThrow() + "." + simpleName;
-            return new PublicType(name, simpleName, header.contains("\n/**"), header.contains("@hidden"));
+            return new PublicType(
+                    name, simpleName, header.contains("\n/**"), source.text().contains("@hidden"));
         }
     }
 
     private static boolean isApi(String name) {
-        return !name.contains(".internal.") && !HIDDEN.contains(name);
+        return !name.contains(".internal.");
     }
 
     @Test
     void eachPublicTypeIsDocumentedOrInternal() throws IOException {
         Set<String> released = Set.copyOf(
                 Repository.lines("server/src/test/resources/released/" + ReleasedServer.COMMIT + "/api.txt"));
-        Set<String> named = namesIn("README\\.md|CHANGELOG\\.md|docs/[^/]+");
+        Set<String> named = namesIn("README\\.md|CHANGELOG\\.md|docs/(?!internals/).+");
 
         assertThat(TYPES.stream()
                         .filter(type -> isApi(type.name()))
@@ -79,9 +66,9 @@ class JavadocTypesTest {
     }
 
     @Test
-    void onlyTheListedTypesAreHidden() {
+    void noTypeIsHidden() {
         assertThat(TYPES.stream().filter(PublicType::isHidden).map(PublicType::name))
-                .containsExactlyInAnyOrderElementsOf(HIDDEN);
+                .isEmpty();
     }
 
     @Test
@@ -96,7 +83,7 @@ class JavadocTypesTest {
 
     @Test
     void javadocHasTheTypesThatTheManualNames() throws IOException {
-        Set<String> named = namesIn("README\\.md|docs/[^/]+");
+        Set<String> named = namesIn("README\\.md|docs/(?!internals/).+");
         Set<String> documented = new HashSet<>();
         Set<String> omitted = new HashSet<>();
         TYPES.stream()

@@ -105,6 +105,7 @@ class StateMachineArchitectureTest {
                             ROOT + ".internal.operation",
                             "io.balsa.raft..core",
                             "io.balsa.raft..port",
+                            "io.balsa.raft.internal.port.storage",
                             "io.balsa.raft.internal.state.sessions",
                             "com.google.protobuf..",
                             "java.lang",

@@ -31,14 +31,12 @@ class JarsIT {
                 ModuleDescriptor module =
                         ModuleFinder.of(jar).findAll().iterator().next().descriptor();
                 names.add(module.name());
-                // Applications use the backends through the modules of locks and discovery.
-                boolean hasApi = !module.name().equals("io.balsa.backends");
                 assertThat(module.exports().stream()
                                 .filter(exported -> !exported.isQualified())
                                 .map(ModuleDescriptor.Exports::source))
                         .as("packages that %s exports to all", module.name())
                         .containsExactlyInAnyOrderElementsOf(module.packages().stream()
-                                .filter(name -> hasApi && !name.contains(".internal"))
+                                .filter(name -> !name.contains(".internal"))
                                 .toList());
             }
         }

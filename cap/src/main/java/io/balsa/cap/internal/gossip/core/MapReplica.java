@@ -72,11 +72,7 @@ public final class MapReplica {
     private long nextDigestMillis;
     private boolean isFlushDue;
 
-    /**
-     * A message to a member.
-     *
-     * @hidden
-     */
+    /** A message to a member. */
     public record Outgoing(NodeId to, MapMessage message) {}
 
     /** An empty copy. */

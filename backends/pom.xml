@@ -136,6 +136,14 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Maven Central needs a Javadoc jar, although this artifact has only internal packages. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileExcludes combine.self="override"/>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.moditect</groupId>
         <artifactId>moditect-maven-plugin</artifactId>
       </plugin>

@@ -147,7 +147,11 @@ public final class GroupAssembly<M> {
         return leaders.appliedMembers();
     }
 
-    /** @param hosting adds what a host of many groups gives the node */
+    /**
+     * Gives a node the options, threads and address of this group.
+     *
+     * @param hosting adds what a host of many groups gives the node
+     */
     public RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options, UnaryOperator<TaskRunner> hosting) {
         return node.options(options)
                 .wrapDutyRunner(ofNode -> hosting.apply(port.states().beside(ofNode, description.hasQuickState)))

@@ -29,7 +29,11 @@ import java.util.function.UnaryOperator;
 public final class SoleGroup {
     private SoleGroup() {}
 
-    /** @param newReplica is called once the settings have been checked */
+    /**
+     * Starts the member of a group that has its process to itself.
+     *
+     * @param newReplica is called once the settings have been checked
+     */
     public static <M> RunningMember<M> start(SoleGroupSettings description, Supplier<Replica<M>> newReplica) {
         // Checked first, so that a wrong setting opens nothing.
         Map<NodeId, HostAndPort> members = description.checkedMembers();

@@ -196,7 +196,11 @@ public final class GroupsHost<G> implements AutoCloseable {
                         DirectoryMarks.begin(description.id, directory, replicas::lastIndexes, transports::marked)));
     }
 
-    /** @param front creates what the application gets for a replica, once for each start */
+    /**
+     * Opens a host of many groups.
+     *
+     * @param front creates what the application gets for a replica, once for each start
+     */
     public static <G> GroupsHost<G> open(HostSettings<G> description, Function<RunningMember<?>, G> front) {
         Map<NodeId, HostAndPort> members = description.checkedMembers();
         GroupsHost<G> host;

@@ -68,7 +68,11 @@ public final class ReplicaSetup<G> {
         newReplica = directory -> Replica.onDisk(opener, description, name, directory);
     }
 
-    /** @param replica creates a replica whose state is that machine */
+    /**
+     * Uses an application's own state machine.
+     *
+     * @param replica creates a replica whose state is that machine
+     */
     public void stateMachine(StateMachine given, Supplier<Replica<?>> replica) {
         machine = given;
         newReplica = directory -> replica.get();

@@ -21,7 +21,11 @@ public final class LastSnapshot implements Snapshot {
         this.state = state;
     }
 
-    /** @param index the last applied entry */
+    /**
+     * Cuts the snapshot of a member that closes.
+     *
+     * @param index the last applied entry
+     */
     public static Snapshot cut(long index, Supplier<Snapshot> cut) {
         try {
             Snapshot state = cut.get();

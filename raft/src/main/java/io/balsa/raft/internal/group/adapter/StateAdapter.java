@@ -116,7 +116,11 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
         return apply(entry, entry.payload().clone());
     }
 
-    /** @param command a copy of the entry's payload, which the application may keep and change */
+    /**
+     * Advances the state to an entry, and applies its command if it has one.
+     *
+     * @param command a copy of the entry's payload, which the application may keep and change
+     */
     public byte[] apply(LogEntry entry, byte[] command) {
         index = entry.index();
         timeMillis = entry.timeMillis();
@@ -141,6 +145,8 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
     }
 
     /**
+     * Fixes the current state for a snapshot.
+     *
      * @param disk takes a large state during the cut
      * @param isLast whether the member closes
      */

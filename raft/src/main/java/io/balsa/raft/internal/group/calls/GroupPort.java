@@ -70,6 +70,8 @@ public record GroupPort(
     private static final Duration FALLBACK_DELAY = Duration.ofMillis(10);
 
     /**
+     * Opens the threads and the port through which groups are called.
+     *
      * @param beforeSync see {@link GroupSettings#answers}
      * @param parts closes everything that is opened here
      */

@@ -42,13 +42,19 @@ public record Replica<M>(
         GroupSessions sessions,
         Optional<Predicate<Consumer<M>>> store,
         boolean isLoaded) {
-    /** @param newState returns a new, empty state at each call */
+    /**
+     * Creates the replica of a state in memory.
+     *
+     * @param newState returns a new, empty state at each call
+     */
     public static <M extends ReplicatedState> Replica<M> of(Supplier<? extends M> newState) {
         StateAdapter<M> machine = new StateAdapter<>(newState);
         return new Replica<>(machine::state, machine, new GroupSessions(), Optional.empty(), false);
     }
 
     /**
+     * Creates the replica of an application's own state machine.
+     *
      * @param state the application's machine, which functions read
      * @param machine the same object, or the {@link StateAdapter} to which it delegates
      */

@@ -152,6 +152,8 @@ public abstract class GroupSettings {
     }
 
     /**
+     * Applies the application's changes to the default options.
+     *
      * @param defaults the options that the application may change
      * @throws IllegalArgumentException if an option is out of its range; the message names it
      */
@@ -159,7 +161,11 @@ public abstract class GroupSettings {
         return checkedOptions(defaults, UnaryOperator.identity());
     }
 
-    /** @param ofGroup changes them further, for one of many groups */
+    /**
+     * Applies the application's changes for all groups, and then those for one.
+     *
+     * @param ofGroup changes them further, for one of many groups
+     */
     public RaftOptions checkedOptions(RaftOptions.Builder defaults, UnaryOperator<RaftOptions.Builder> ofGroup) {
         return ofGroup.apply(options.apply(defaults)).build();
     }

@@ -199,7 +199,11 @@ public final class ProposalQueue {
         return TimeUnit.MILLISECONDS.toNanos(millis == 0 ? ASSUMED_TIMEOUT_MILLIS : millis);
     }
 
-    /** @param bypass gets the commands that need not wait */
+    /**
+     * Queues a proposal, unless it may bypass the queue.
+     *
+     * @param bypass gets the commands that need not wait
+     */
     public void add(Proposal proposal, long nowNanos, Consumer<Proposal> bypass) {
         CommandEnvelope envelope = envelopes.apply(proposal.command(0));
         if (proposal.count() > 1 && (isStateBusy || !mayWaitWhole(proposal, envelope))) {

@@ -124,7 +124,11 @@ public final class ReadRequest extends Request {
         return true;
     }
 
-    /** @param check sets the index of the lease, or passes the request to the driver and returns false */
+    /**
+     * Sets how a read that is served late confirms the lease.
+     *
+     * @param check sets the index of the lease, or passes the request to the driver and returns false
+     */
     public void confirmLateReadsBy(Predicate<ReadRequest> check) {
         leaseCheck = check;
     }

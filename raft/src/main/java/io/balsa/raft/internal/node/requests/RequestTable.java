@@ -108,7 +108,11 @@ public final class RequestTable {
         return failures;
     }
 
-    /** @param kind the name of its requests */
+    /**
+     * Returns the figures of this table, for metrics.
+     *
+     * @param kind the name of its requests
+     */
     public NodeFigures.Requests figures(String kind) {
         int pending = budget.count() + (upkeepBudget == budget ? 0 : upkeepBudget.count());
         return new NodeFigures.Requests(kind, lastArrival.get(), pending, failures);

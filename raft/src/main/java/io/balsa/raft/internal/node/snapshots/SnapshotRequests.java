@@ -13,7 +13,11 @@ public final class SnapshotRequests {
     private volatile boolean isEmpty = true;
     private volatile Runnable take = () -> {};
 
-    /** @param action asks the applier for a snapshot */
+    /**
+     * Sets how a requested snapshot is taken.
+     *
+     * @param action asks the applier for a snapshot
+     */
     public void takeBy(Runnable action) {
         take = action;
     }

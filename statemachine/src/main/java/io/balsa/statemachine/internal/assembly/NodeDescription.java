@@ -5,7 +5,6 @@ import io.balsa.raft.internal.assembly.NodeSettings;
 import io.balsa.raft.internal.node.leadership.RoleListener;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.RaftService;
-import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.statemachine.access.AccessObserver;

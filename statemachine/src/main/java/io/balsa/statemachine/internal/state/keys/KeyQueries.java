@@ -1,6 +1,7 @@
 package io.balsa.statemachine.internal.state.keys;
 
 import com.google.protobuf.ByteString;
+import io.balsa.statemachine.internal.operation.KeyFolders;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.Chunk;
 import io.balsa.statemachine.internal.proto.GetKey;
@@ -12,7 +13,6 @@ import io.balsa.statemachine.internal.proto.ListKeys;
 import io.balsa.statemachine.internal.proto.ListedKey;
 import io.balsa.statemachine.internal.proto.WatchKey;
 import io.balsa.statemachine.internal.proto.WatchKeys;
-import io.balsa.statemachine.internal.operation.KeyFolders;
 import io.balsa.statemachine.internal.state.StateLimit;
 import io.balsa.statemachine.internal.state.sessions.EndingValue;
 import io.balsa.statemachine.internal.state.sessions.KeyChange;

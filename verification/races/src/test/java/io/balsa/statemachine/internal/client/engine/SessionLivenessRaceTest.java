@@ -2,8 +2,8 @@ package io.balsa.statemachine.internal.client.engine;
 
 import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
-import io.balsa.raft.internal.client.loop.Loops;
 import io.balsa.raft.internal.client.loop.Loop;
+import io.balsa.raft.internal.client.loop.Loops;
 import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.SessionState;
 import java.time.Duration;

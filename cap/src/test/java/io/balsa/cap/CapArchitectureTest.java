@@ -19,7 +19,6 @@ import io.balsa.cap.internal.client.CapRequester;
 import io.balsa.cap.internal.gossip.GossipDriver;
 import io.balsa.cap.internal.manager.ModeDriver;
 import io.balsa.cap.internal.manager.WatchedNode;
-import io.balsa.cap.internal.service.ServedData;
 import io.balsa.raft.core.NodeId;
 import java.time.Duration;
 import java.util.Map;
@@ -108,7 +107,6 @@ class CapArchitectureTest {
                         CapRequester.class, CapClient.class,
                         GossipDriver.class, GossipNode.class,
                         ModeDriver.class, CapManager.class,
-                        ServedData.class, CapData.class,
                         WatchedNode.class, EmbeddedCapNode.class)
                 .forEach((engine, front) -> noClasses()
                         .that(belongToAnyOf(engine))

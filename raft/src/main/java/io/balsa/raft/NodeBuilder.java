@@ -171,7 +171,7 @@ public abstract class NodeBuilder<B extends NodeBuilder<B>> {
     }
 
     /**
-     * Like {@link #encryption(EncryptionKeys)}, which a named module can't call.
+     * Like {@link #encryption(EncryptionKeys)}, with the keys as text.
      *
      * @param key encrypts new data: 64 hexadecimal digits, as {@code openssl rand -hex 32} prints them
      * @param earlierKeys those that older data may still need

@@ -46,7 +46,7 @@ class ManualTest {
 
     @Test
     void eachPageIsInTheGuideTheOperationsOrTheReference() throws IOException {
-        assertThat(pages().map(page -> page.split("/")[0]).distinct())
+        assertThat(pages().map(page -> page.split("/", -1)[0]).distinct())
                 .containsExactlyInAnyOrder("README.md", "guide", "operations", "reference");
     }
 

@@ -26,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
@@ -258,13 +260,12 @@ public final class ServerCluster implements AutoCloseable {
     private static ClientResponse ask(String address, ClientRequest request, Duration timeout) {
         try (NettyRaftService server =
                 new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT)) {
-            return server.submit(request)
-                    .copy()
-                    .completeOnTimeout(
-                            new ClientResponse.Unknown("no response in time"),
-                            timeout.toMillis(),
-                            TimeUnit.MILLISECONDS)
-                    .join();
+            return server.submit(request).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return new ClientResponse.Unknown("no response: " + e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new ClientResponse.Unknown("interrupted");
         }
     }
 

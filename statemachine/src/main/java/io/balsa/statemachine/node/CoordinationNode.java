@@ -317,7 +317,10 @@ public final class CoordinationNode implements AutoCloseable {
             return this;
         }
 
-        /** Keeps all data in memory, for tests. After a restart the node has lost its votes and its log, which Raft relies on. */
+        /**
+         * Keeps all data in memory, for tests. Only a node that this same builder starts again finds that data. Any
+         * other has lost its votes and its log, which Raft relies on.
+         */
         @Override
         public Builder inMemory() {
             NodeMemory memory = new NodeMemory();

@@ -23,7 +23,7 @@ public record UnfinishedTransactions(String group, List<Unfinished> prepared, Li
      * @param sinceMillis the time at which this group got it, by the replicated clock, which is no time of day
      * @param user that has begun it; empty for a server or its application, and while the cluster has no users
      * @param participants for a committed one: the ids of the groups that have a part
-     * @param age for how long this group has had it; empty if the server has an older version
+     * @param age for how long this group has had it; empty only if its clock has not started
      */
     public record Unfinished(
             TransactionId id, long sinceMillis, String user, List<String> participants, Optional<Duration> age) {

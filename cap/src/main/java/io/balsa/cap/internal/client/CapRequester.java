@@ -149,7 +149,11 @@ public final class CapRequester implements AutoCloseable {
         return new CapClientRegistry(this, requestTimeout.multipliedBy(2), ttl);
     }
 
-    /** @param create takes whether the service is available, and whether it is consistent */
+    /**
+     * Asks which strategies a service has.
+     *
+     * @param create takes whether the service is available, and whether it is consistent
+     */
     public <T> CompletableFuture<T> strategiesOf(String service, BiFunction<Boolean, Boolean, T> create) {
         CompletableFuture<T> result = new CompletableFuture<>();
         askForStrategies(service, System.nanoTime() + requestTimeout.toNanos(), create, result);

@@ -23,7 +23,12 @@ public final class CapStateText {
 
     private CapStateText() {}
 
-    /** @param nowMillis the time of the clock by which the state has its own. Readers have another clock, so they get its age */
+    /**
+     * Writes a state.
+     *
+     * @param nowMillis the time of the clock by which the state has its own. Readers have another clock, so they get
+     * its age
+     */
     public static byte[] encode(CapState state, long nowMillis) {
         Map<String, Object> lines = new LinkedHashMap<>();
         lines.put("node", state.node().value());

@@ -111,7 +111,11 @@ public record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report)
         return ask(cluster, timeout, (view, nodes) -> view);
     }
 
-    /** @param followUp completes the status with further requests on the same connections */
+    /**
+     * Asks the nodes of a cluster for their status.
+     *
+     * @param followUp completes the status with further requests on the same connections
+     */
     public static ClusterStatus ask(
             Cluster cluster,
             Duration timeout,

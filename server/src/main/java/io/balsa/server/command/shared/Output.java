@@ -117,7 +117,11 @@ public final class Output {
         return cell(KeyJson.textOf(value));
     }
 
-    /** @param text empty if the value is not UTF-8 */
+    /**
+     * Returns the text of a value for a table.
+     *
+     * @param text empty if the value is not UTF-8
+     */
     public static String cell(Optional<String> text) {
         return text.orElse("(not text)");
     }

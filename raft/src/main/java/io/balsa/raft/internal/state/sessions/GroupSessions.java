@@ -47,7 +47,7 @@ public final class GroupSessions {
 
     private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private final ByteBudget results = new ByteBudget(MAX_RESULT_BYTES);
-    private volatile boolean isUsed;
+    private boolean isUsed;
     private long skippedEntries;
 
     private final class Session {
@@ -79,7 +79,7 @@ public final class GroupSessions {
         }
     }
 
-    /** Whether the log has had an envelope. May be called from any thread. */
+    /** Whether the log has had an envelope. */
     public boolean isUsed() {
         return isUsed;
     }

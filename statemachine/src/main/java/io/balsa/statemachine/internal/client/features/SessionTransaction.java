@@ -20,9 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A transaction of a session: one command, and so one log entry. */
 public final class SessionTransaction implements Transaction {
-    /** The name of the command in messages. */
     private final Engine engine;
-
     private final List<Condition> conditions = new ArrayList<>();
     private final List<Action> then = new ArrayList<>();
     private final List<Action> otherwise = new ArrayList<>();

@@ -64,7 +64,11 @@ public final class ServiceParts {
         this.what = what;
     }
 
-    /** @param what the name of the request in messages */
+    /**
+     * Lists the instances of a service.
+     *
+     * @param what the name of the request in messages
+     */
     public static CompletableFuture<ServiceList> list(
             Engine engine, String name, ReadConsistency consistency, String what) {
         return list(engine, name, consistency, what, () -> Optional::of);

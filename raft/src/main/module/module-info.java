@@ -87,6 +87,7 @@ module io.balsa.raft {
     exports io.balsa.raft.internal.members to
             io.balsa.statemachine;
     exports io.balsa.raft.internal.memory to
+            io.balsa.statemachine,
             io.balsa.testing;
     exports io.balsa.raft.internal.network.client to
             io.balsa.cap,
@@ -131,7 +132,8 @@ module io.balsa.raft {
             io.balsa.statemachine,
             io.balsa.transaction;
     exports io.balsa.raft.internal.platform.threads to
-            io.balsa.simulation;
+            io.balsa.simulation,
+            io.balsa.statemachine;
     exports io.balsa.raft.internal.port to
             io.balsa.backends,
             io.balsa.cap,

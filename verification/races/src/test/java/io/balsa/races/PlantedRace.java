@@ -16,8 +16,8 @@ import org.jetbrains.lincheck.jvm.agent.LincheckClassFileTransformer;
 import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
 
 /**
- * Replaces classes of this JVM until it is removed. It is a transformer that runs ahead of Lincheck's. A redefinition would not do: once a class has been
- * transformed, JDK 17 starts each later transformation from the bytes that it had then.
+ * Replaces classes of this JVM until it is removed. It is a transformer that runs ahead of Lincheck's, so that Lincheck
+ * instruments the replacement.
  */
 final class PlantedRace implements ClassFileTransformer, AutoCloseable {
     /** The one that Lincheck uses. */

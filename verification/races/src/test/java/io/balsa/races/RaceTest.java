@@ -20,7 +20,7 @@ public abstract class RaceTest {
     private static final int NEWEST_JDK = 25;
 
     private static final int MIN_INTERLEAVINGS = Integer.getInteger("races.interleavings", 30);
-    private static final int MAX_INTERLEAVINGS_TO_FIND = 2_000;
+    private static final int MAX_INTERLEAVINGS_TO_FIND = 10_000;
 
     /** Creates the objects, lets threads use them, and checks the outcome. It must not depend on real time or on earlier runs. */
     protected abstract void scenario(Threads threads);

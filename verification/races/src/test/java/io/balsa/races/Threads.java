@@ -6,6 +6,13 @@ import java.util.concurrent.Executor;
 
 /** The threads of one run of a scenario. As an executor it is the worst pool: each task gets a thread, which may begin at any time. */
 public final class Threads implements Executor {
+    /**
+     * Lincheck switches threads only at objects that it has seen being shared, and it does not look into the task of a
+     * new thread. A write to this field shows it that the task, and all that it refers to, is shared.
+     */
+    @SuppressWarnings("UnusedVariable")
+    private static Runnable shared;
+
     private final boolean isParallel;
     private final Queue<Thread> unfinished = new ConcurrentLinkedQueue<>();
     private volatile Throwable failure;
@@ -17,17 +24,23 @@ public final class Threads implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        Thread thread = new Thread(() -> {
+        Runnable guarded = () -> {
             try {
                 task.run();
             } catch (RuntimeException | AssertionError thrown) {
                 failure = thrown;
             }
-        });
+        };
+        share(guarded);
+        Thread thread = new Thread(guarded);
         unfinished.add(thread);
         if (isParallel) {
             thread.start();
         }
+    }
+
+    private static void share(Runnable task) {
+        shared = task;
     }
 
     /** Waits for all threads, also for those that they start, and fails if one of them has. */

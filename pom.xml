@@ -62,12 +62,12 @@
     <balsa.url>https://balsa.example/balsa</balsa.url>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <netty.version>4.2.22.Final</netty.version>
-    <agrona.version>2.6.1</agrona.version>
-    <zstd-jni.version>1.6.0-2</zstd-jni.version>
-    <lz4-java.version>1.16.0</lz4-java.version>
+    <agrona.version>2.7.2</agrona.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
+    <lz4-java.version>1.17.1</lz4-java.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!--
@@ -86,40 +86,42 @@
     <jackson-core.version>2.23.1</jackson-core.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <consul-client.version>1.12.1</consul-client.version>
-    <!-- The version that the client of Consul brings. -->
-    <okhttp.version>5.4.0</okhttp.version>
+    <consul-client.version>1.12.2</consul-client.version>
+    <!-- For the client of Consul. -->
+    <okhttp.version>5.5.1</okhttp.version>
     <!-- The starter is compiled against the oldest Spring Boot that it supports, and what Boot 4 moved elsewhere against that. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <shedlock.version>6.10.0</shedlock.version>
-    <spring-cloud.version>4.3.0</spring-cloud.version>
+    <spring-cloud.version>4.3.3</spring-cloud.version>
     <reactor.version>3.7.19</reactor.version>
     <kotlin.version>1.9.25</kotlin.version>
     <kotlin-coroutines.version>1.8.1</kotlin-coroutines.version>
     <micrometer.version>1.15.12</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- What Balsa is measured against: dependencies of bench alone. -->
-    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+    <jgroups-raft.version>1.1.6.Final</jgroups-raft.version>
     <microraft.version>0.9</microraft.version>
     <sofa-jraft.version>1.4.1</sofa-jraft.version>
     <ratis.version>3.3.0</ratis.version>
     <aeron.version>1.51.0</aeron.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
-    <!-- What ZooKeeper needs and expects its user to provide; the versions that it was built with. -->
-    <metrics-core.version>4.1.12.1</metrics-core.version>
-    <snappy.version>1.1.10.5</snappy.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <!-- What ZooKeeper needs and expects its user to provide. -->
+    <metrics-core.version>4.2.40</metrics-core.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <jmh.version>1.37</jmh.version>
-    <junit.version>5.14.4</junit.version>
+    <!-- The test kit is compiled against JUnit 5, and also runs on 6. -->
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
-    <archunit.version>1.4.2</archunit.version>
-    <postgresql.version>42.7.13</postgresql.version>
-    <h2.version>2.4.240</h2.version>
-    <error-prone.version>2.42.0</error-prone.version>
+    <archunit.version>1.5.1</archunit.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <h2.version>2.6.260</h2.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <!-- Later versions lay out hundreds of existing files differently. -->
     <palantir-java-format.version>2.77.0</palantir-java-format.version>
 
     <!-- What Chronicle Queue needs of the JDK; the jar's manifest and RuntimeFlags say the same. -->
@@ -434,7 +436,7 @@
       <dependency>
         <groupId>org.conscrypt</groupId>
         <artifactId>conscrypt-openjdk-uber</artifactId>
-        <version>2.9.0</version>
+        <version>2.10.0</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -492,13 +494,14 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <!-- Sets balsa.build.version to VERSION+DATE.COMMIT. The commit comes from git, or from .mvn/commit, which `git archive` fills in.
                Without either, it is just VERSION. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
+          <!-- 3.2.0 prints a warning for each property of this POM. -->
           <version>3.1.0</version>
           <executions>
             <execution>
@@ -542,17 +545,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -660,12 +663,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <!-- A second build would otherwise keep the jar that moditect has changed, and moditect refuses to change it again. -->
             <forceCreation>true</forceCreation>
@@ -674,7 +677,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <!-- For modules with generated code: what they are compiled against. -->
@@ -700,6 +703,7 @@
           <!-- Puts src/main/module/module-info.java into the jar. The build itself stays on the class path. -->
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
+          <!-- 1.3.0 declares the folder of the .proto files as a package, which two modules would then share. -->
           <version>1.2.2.Final</version>
           <executions>
             <execution>
@@ -721,14 +725,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
-            <release>17</release>
             <parameters>true</parameters>
             <proc>${balsa.annotation.processing}</proc>
             <compilerArgs>
@@ -740,9 +743,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
+            <protoc>${protoc.version}</protoc>
           </configuration>
           <executions>
             <execution>
@@ -755,7 +758,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${balsa.test.forks}</forkCount>
             <groups>${balsa.test.groups}</groups>
@@ -780,7 +783,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${balsa.test.forks}</forkCount>
             <groups>${balsa.it.groups}</groups>
@@ -805,7 +808,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <!--
@@ -844,7 +847,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>2.46.1</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -881,10 +884,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -947,13 +950,25 @@
                   <arg>-XepDisableWarningsInGeneratedCode</arg>
                   <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
                   <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                  <!-- Connections, sessions and sentinels are compared by identity on purpose. -->
+                  <arg>-Xep:ReferenceEquality:OFF</arg>
+                  <!-- These report much existing code that is correct. -->
+                  <arg>-Xep:AvoidValueSetter:OFF</arg>
+                  <arg>-Xep:BoxingComparator:OFF</arg>
+                  <arg>-Xep:ExposedPrivateType:OFF</arg>
+                  <arg>-Xep:IfChainToSwitch:OFF</arg>
+                  <arg>-Xep:ListRemoveAmbiguous:OFF</arg>
+                  <arg>-Xep:MixedMutabilityReturnType:OFF</arg>
+                  <arg>-Xep:NotJavadoc:OFF</arg>
+                  <arg>-Xep:RefactorSwitch:OFF</arg>
+                  <arg>-Xep:UnnamedVariable:OFF</arg>
                 </compilerArgs>
               </configuration>
               <dependencies>
                 <dependency>
                   <groupId>org.codehaus.plexus</groupId>
                   <artifactId>plexus-compiler-javac-errorprone</artifactId>
-                  <version>2.15.0</version>
+                  <version>2.16.2</version>
                 </dependency>
                 <dependency>
                   <groupId>com.google.errorprone</groupId>

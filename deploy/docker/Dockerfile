@@ -1,7 +1,7 @@
 # The image of a Balsa node, which also has the command line. Build it at the root of the repository:
 #   mvn -DskipTests package -pl server -am
 #   docker build -f deploy/docker/Dockerfile -t balsa .
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 
 # As process 1, tini ends the zombies that other processes leave, and hands signals on.
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/* \

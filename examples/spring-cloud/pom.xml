@@ -4,11 +4,11 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- For Spring Boot 4, change this version and that of Spring Cloud, and nothing else. -->
+  <!-- For Spring Boot 3.5, change this version and that of Spring Cloud, and nothing else. -->
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -25,8 +25,8 @@
   </modules>
 
   <properties>
-    <java.version>17</java.version>
-    <spring-cloud.version>2025.0.3</spring-cloud.version>
+    <java.version>25</java.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

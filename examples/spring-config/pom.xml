@@ -4,13 +4,16 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>io.balsa</groupId>
   <artifactId>balsa-example-spring-config</artifactId>
   <version>0.1.0-SNAPSHOT</version>
 
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -111,7 +111,7 @@
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
-      <version>6.6.53.Final</version>
+      <version>6.6.59.Final</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -129,13 +129,13 @@
     <dependency>
       <groupId>org.eclipse.persistence</groupId>
       <artifactId>org.eclipse.persistence.jpa</artifactId>
-      <version>4.0.8</version>
+      <version>4.0.10</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.eclipse.persistence</groupId>
       <artifactId>org.eclipse.persistence.core</artifactId>
-      <version>4.0.8</version>
+      <version>4.0.10</version>
       <optional>true</optional>
     </dependency>
     <!-- For annotations beside Balsa's. -->
@@ -160,7 +160,7 @@
     <dependency>
       <groupId>org.aspectj</groupId>
       <artifactId>aspectjweaver</artifactId>
-      <version>1.9.25.1</version>
+      <version>1.9.27</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -192,7 +192,7 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <version>6.3.3</version>
+      <version>7.1.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -373,6 +373,11 @@
     <profile>
       <!-- For KotlinCoroutinesTest. The compiler has 60 MB, so other builds don't download it. -->
       <id>remainder</id>
+      <properties>
+        <!-- The compiler of the Kotlin that Spring Boot 3.5 has does not run on Java 25. -->
+        <kotlin.version>2.5.0</kotlin.version>
+        <kotlin-coroutines.version>1.11.0</kotlin-coroutines.version>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.jetbrains.kotlin</groupId>

@@ -44,7 +44,7 @@
     <dependency>
       <groupId>net.bytebuddy</groupId>
       <artifactId>byte-buddy-agent</artifactId>
-      <version>1.18.17</version>
+      <version>1.18.18</version>
     </dependency>
     <dependency>
       <groupId>org.ow2.asm</groupId>
@@ -60,7 +60,7 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
-      <version>3.53.4.0</version>
+      <version>3.55.0.0</version>
       <scope>test</scope>
     </dependency>
     <!-- The test framework of the application, for @Simulated. -->

@@ -1,12 +1,14 @@
 # Functions of the launchers: which Java runs Balsa, and with which options. POSIX sh.
 
-debian_jdk='Debian, Ubuntu:  sudo apt-get install openjdk-17-jdk-headless'
-macos_jdk='macOS:           brew install openjdk@17'
+debian_jdk='Ubuntu, Debian 13:  sudo apt-get install openjdk-25-jdk-headless'
+macos_jdk='macOS:              brew install openjdk@25'
 
 # For client commands with an archive: leave code that runs only during the start to the interpreter, and create no file for jstat.
 quick_start='-XX:CompileThresholdScaling=5 -XX:-UsePerfData'
 # The arithmetic of a TLS handshake runs only during the start too, but is worth compiling at once.
 quick_handshake='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.1'
+# Java would otherwise warn on each start of libraries that use native code.
+native_access=--enable-native-access=ALL-UNNAMED
 
 fail() {
     printf 'balsa: %s\n' "$1" >&2
@@ -15,7 +17,7 @@ fail() {
     exit 1
 }
 
-# Sets java, and version, such as 17.
+# Sets java, and version, such as 25.
 find_java() {
     if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
         java=$JAVA_HOME/bin/java
@@ -30,8 +32,8 @@ find_java() {
             sed -n 's/^ *java\.specification\.version = //p') || version=
     fi
     case $version in
-        '') fail 'no Java found; Balsa needs a JDK, 17 or later' "$debian_jdk" "$macos_jdk" ;;
-        1.* | [0-9] | 1[0-6]) fail "$java is Java $version; Balsa needs a JDK, 17 or later" "$debian_jdk" "$macos_jdk" ;;
+        '') fail 'no Java found; Balsa needs a JDK, 25 or later' "$debian_jdk" "$macos_jdk" ;;
+        1.* | [0-9] | 1[0-9] | 2[0-4]) fail "$java is Java $version; Balsa needs a JDK, 25 or later" "$debian_jdk" "$macos_jdk" ;;
     esac
 }
 
@@ -74,7 +76,7 @@ run_jar() {
             ;;
         kv/watch) java_options "$1" ;;
         status/* | health/* | kv/* | txn/* | counter/* | lock/* | member/* | leader/*)
-            # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Registrations and watches last, and take less memory without it.
+            # Java maps the objects in an archive only with G1, and copies them otherwise. Registrations and watches last, and take less memory without it.
             java_options "$1" ${archive:+G1}
             use_huge_pages
             ;;
@@ -128,7 +130,7 @@ java_options() {
             # The compiler needs up to 20 MB for moments, which the C library would keep. -Xlog hides the warning of other C
             # libraries, which can't give memory back on demand.
             ! has_option TrimNativeHeapInterval ||
-                options="$options -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=10000 -Xlog:trimnative=off"
+                options="$options -XX:TrimNativeHeapInterval=10000 -Xlog:trimnative=off"
             limit_inlining
             shorten_dns_cache
             ;;
@@ -151,14 +153,8 @@ java_options() {
             use_collector "${2:-Serial}"
             ;;
     esac
-    module_options=
-    case $version in
-        2[4-9] | [3-9][0-9])
-            # Later JDKs warn on each start of a library below the log that uses sun.misc.Unsafe, and of native code.
-            module_options=--enable-native-access=ALL-UNNAMED
-            options="$options --sun-misc-unsafe-memory-access=allow $module_options"
-            ;;
-    esac
+    # Java would also warn of a library below the log that uses sun.misc.Unsafe.
+    options="$options --sun-misc-unsafe-memory-access=allow $native_access"
 }
 
 # With less inlining, the optimizing compiler is done much sooner. Until then it takes the processors from the real work.
@@ -262,7 +258,7 @@ make_class_archives() (
 make_class_archive() {
     # Only G1 can put objects into an archive. Other collectors can read its classes.
     # shellcheck disable=SC2086
-    nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC $module_options -Xshare:dump "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
+    nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC $native_access -Xshare:dump "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
         touch -r "$1" "$2.jsa" &&
         is_archive_of "$2.jsa" "$1" &&
         mv -f "$2.jsa" "$3"

@@ -45,6 +45,6 @@ class ReleaseAtExpiryTest {
 
     private static void awaitBlocked(Thread waiter, Thread owner) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        await().until(() -> threads.getThreadInfo(waiter.getId()).getLockOwnerId() == owner.getId());
+        await().until(() -> threads.getThreadInfo(waiter.threadId()).getLockOwnerId() == owner.threadId());
     }
 }

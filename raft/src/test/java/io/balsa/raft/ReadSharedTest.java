@@ -23,8 +23,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -200,10 +198,8 @@ class ReadSharedTest extends GroupFixture {
     @ParameterizedTest
     @EnumSource(names = {"STATE", "HOSTED"})
     @Tag("slow")
-    @EnabledForJreRange(min = JRE.JAVA_21, disabledReason = "needs virtual threads")
     void aVirtualThreadThatGetsNoCarrierStopsNoCommand(Kind kind) throws Exception {
-        ExecutorService virtual = (ExecutorService)
-                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        ExecutorService virtual = Executors.newVirtualThreadPerTaskExecutor();
         open.add(0, () -> release.complete(null));
         RaftGroup<?> group = start(kind);
         CountDownLatch gate = newGate();

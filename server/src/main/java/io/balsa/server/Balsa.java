@@ -94,8 +94,6 @@ public final class Balsa {
             LogOnDemand.use();
             // Netty would prepare events of the Flight Recorder for each buffer.
             System.setProperty("io.netty.jfr.enabled", "false");
-            // Java 17 would generate a class for each constructor that TLS calls 16 times by reflection.
-            System.getProperties().putIfAbsent("sun.reflect.inflationThreshold", "1000");
             // A pool of buffers pays only after more requests than most commands send.
             if (Collections.disjoint(SEND_MUCH, List.of(arguments).subList(0, Math.min(2, arguments.length)))) {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");

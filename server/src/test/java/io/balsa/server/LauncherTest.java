@@ -32,7 +32,7 @@ class LauncherTest {
             """
             #!/bin/sh
             case "$*" in
-                *-version*) echo "    java.specification.version = ${FAKE_JAVA_VERSION:-17}" >&2 ;;
+                *-version*) echo "    java.specification.version = ${FAKE_JAVA_VERSION:-25}" >&2 ;;
                 *io.balsa.server.TrainingRun*) test -z "${NOTIFY_SOCKET:-}${JAVA_TOOL_OPTIONS:-}" ;;
                 *-Xshare:dump*)
                     for word in "$@"; do
@@ -160,7 +160,7 @@ class LauncherTest {
         String output = end(launch(
                 """
                 . server/src/dist/lib/java.sh
-                java=java version=17 BALSA_CLUSTER_KEY=key
+                java=java version=25 BALSA_CLUSTER_KEY=key
                 for path in PATHS; do
                     case $(run_jar balsa.jar "${path%/*}" "${path#*/}") in *com.sun.crypto*) echo "$path" ;; esac
                 done

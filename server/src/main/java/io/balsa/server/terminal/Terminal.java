@@ -68,12 +68,7 @@ public final class Terminal {
     @SuppressWarnings("SystemConsoleNull")
     private static boolean hasConsole() {
         Console console = System.console();
-        try {
-            return console != null
-                    && (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException beforeJava22) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     private static boolean findOut(int descriptor) {

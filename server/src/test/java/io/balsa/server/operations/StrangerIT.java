@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("processes")
 @Tag("full")
 class StrangerIT {
+    @SuppressWarnings("InlineFormatString")
     private static final String PROGRAM =
             """
             import io.balsa.raft.*;

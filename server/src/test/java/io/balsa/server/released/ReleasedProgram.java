@@ -24,7 +24,7 @@ record ReleasedProgram(String name, Path classes) {
                     "-proc:none",
                     "-nowarn",
                     "--release",
-                    "17");
+                    "25");
             assertThat(compiler.getTask(null, files, null, options, null, files.getJavaFileObjects(source))
                             .call())
                     .isTrue();

@@ -168,6 +168,7 @@ public record ReleasedServer(Path classes) {
                 "-proc:none",
                 "-implicit:class",
                 "-nowarn",
+                // As the last release was built.
                 "--release",
                 "17");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

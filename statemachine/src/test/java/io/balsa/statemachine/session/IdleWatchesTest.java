@@ -64,7 +64,9 @@ class IdleWatchesTest {
         /** Its history holds 64 KiB. */
         private final CoordinationMachine machine = CoordinationMachine.withinHeap(1 << 20);
 
+        @SuppressWarnings("UndefinedEquals") // Futures are equal only to themselves.
         private final Set<CompletableFuture<ClientResponse>> inFlight = new LinkedHashSet<>();
+
         private long applied;
         private boolean isReachable = true;
         private boolean isReplicating = true;

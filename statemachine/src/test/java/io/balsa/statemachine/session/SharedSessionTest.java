@@ -62,7 +62,7 @@ class SharedSessionTest {
                     return session.locks().release(lock.id());
                 })
                 .toList();
-        ExecutorService threads = threads();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
             for (Future<Boolean> released : threads.invokeAll(callers)) {
                 assertThat(released.get()).isTrue();
@@ -71,14 +71,5 @@ class SharedSessionTest {
             threads.shutdownNow();
         }
         assertThat(session.counters().get(counter).value()).isEqualTo(CALLERS);
-    }
-
-    /** A virtual thread per caller, where the JDK has them. */
-    private static ExecutorService threads() throws ReflectiveOperationException {
-        return Runtime.version().feature() >= 21
-                ? (ExecutorService) Executors.class
-                        .getMethod("newVirtualThreadPerTaskExecutor")
-                        .invoke(null)
-                : Executors.newFixedThreadPool(200);
     }
 }

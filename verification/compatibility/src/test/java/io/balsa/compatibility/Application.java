@@ -145,8 +145,7 @@ final class Application {
                   <artifactId>shop</artifactId>
                   <version>1</version>
                   <properties>
-                    <maven.compiler.source>17</maven.compiler.source>
-                    <maven.compiler.target>17</maven.compiler.target>
+                    <maven.compiler.release>25</maven.compiler.release>
                     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
                   </properties>
                 """
@@ -159,7 +158,7 @@ final class Application {
         runMaven(
                 phase,
                 "-Dmaven.test.skip=" + skipsTests,
-                "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                 "-DincludeScope=runtime",
                 "-DoutputDirectory=" + directory.resolve("libraries"));
     }

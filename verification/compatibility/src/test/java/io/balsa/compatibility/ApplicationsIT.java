@@ -64,20 +64,7 @@ class ApplicationsIT {
     void aModule() throws Exception {
         Application application = plain().with(Path.of(THREE_NODES), "balsa/program/ThreeNodes.java")
                 .with(Path.of("program", "module-info.java"), "module-info.java");
-        application.build(
-                "compile",
-                bom(),
-                dependencies(""),
-                """
-                <build>
-                  <plugins>
-                    <plugin>
-                      <artifactId>maven-compiler-plugin</artifactId>
-                      <version>3.14.1</version> <!-- Maven 3.8 has an older one, which knows no modules. -->
-                    </plugin>
-                  </plugins>
-                </build>
-                """);
+        application.build("compile", bom(), dependencies(""));
         List<Path> modules = new ArrayList<>(application.libraries());
         modules.add(application.classes());
         expectLockAndLog(Program.run(
@@ -153,7 +140,7 @@ class ApplicationsIT {
                     <plugin>
                       <groupId>org.apache.maven.plugins</groupId>
                       <artifactId>maven-shade-plugin</artifactId>
-                      <version>3.6.1</version>
+                      <version>3.6.2</version>
                       <executions>
                         <execution>
                           <phase>package</phase>
@@ -171,7 +158,7 @@ class ApplicationsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.5.16", "4.2.0"})
+    @CsvSource({"3.5.16", "4.2.1"})
     @Tag("full")
     void springBoot(String version) throws Exception {
         Application application = plain().with(Path.of("applications/boot/Shop.java"), "shop/Shop.java");
@@ -289,7 +276,7 @@ class ApplicationsIT {
     @Test
     @Tag("full")
     void springBoot4WithEverything() throws Exception {
-        springWithEverything("4.2.0", "2026.0.0");
+        springWithEverything("4.2.1", "2026.0.1");
     }
 
     /** Security, JPA, Retry, Cache, Validation, Actuator and Spring Cloud together. One build serves the runs with and without AOT. */
@@ -352,11 +339,11 @@ class ApplicationsIT {
 
     /** {@code ./balsa example spring-cloud}, which fails if a call fails before its kill. */
     @ParameterizedTest
-    @CsvSource({"3.5.16, 2025.0.3", "4.2.0, 2026.0.0"})
+    @CsvSource({"3.5.16, 2025.0.3", "4.2.1, 2026.0.1"})
     @Tag("processes")
     @Tag("full")
     void springCloud(String boot, String cloud, @TempDir Path temporary) throws Exception {
-        plain().copyOf("examples/spring-cloud", Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.3<", ">" + cloud + "<"))
+        plain().copyOf("examples/spring-cloud", Map.of(">4.2.1<", ">" + boot + "<", ">2026.0.1<", ">" + cloud + "<"))
                 .runMaven("package", "-Dmaven.test.skip=true");
         Path output = directory.resolve("output");
         ProcessBuilder command = new ProcessBuilder(

@@ -25,7 +25,7 @@ final class Javac {
 
     static void compile(Path sources, Path classes, String pathOption, List<Path> path) throws IOException {
         List<String> arguments =
-                new ArrayList<>(List.of("--release", "17", "-encoding", "UTF-8", "-parameters", "-proc:none"));
+                new ArrayList<>(List.of("--release", "25", "-encoding", "UTF-8", "-parameters", "-proc:none"));
         arguments.addAll(List.of("-d", classes.toString(), pathOption, Program.joined(path)));
         try (Stream<Path> files = Files.walk(sources)) {
             files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);

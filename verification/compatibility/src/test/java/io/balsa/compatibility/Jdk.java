@@ -15,14 +15,12 @@ import java.util.stream.Stream;
 /**
  * A JDK or JRE of this machine.
  *
- * @param feature 17, 21 and so on
+ * @param feature 25, 26 and so on
  */
 record Jdk(int feature, Path home) {
-    private static final int OLDEST = 17;
-    /** The versions that most applications use. */
-    private static final List<Integer> WITH_LONG_SUPPORT = List.of(OLDEST, 21, 25);
+    private static final int OLDEST = 25;
 
-    /** The directory of Linux distributions. Variables such as JAVA_HOME_21_X64 name others, as on CI services. */
+    /** The directory of Linux distributions. Variables such as JAVA_HOME_26_X64 name others, as on CI services. */
     private static final Path USUAL_PLACE = Path.of("/usr/lib/jvm");
 
     static Jdk ofThisTest() {
@@ -46,15 +44,8 @@ record Jdk(int feature, Path home) {
 
     /** Only the Java that runs the build is always there. So a build prints the versions that it has tested. */
     static String describeAll() throws IOException {
-        Collection<Jdk> found = all();
-        List<Integer> missing = WITH_LONG_SUPPORT.stream()
-                .filter(feature -> found.stream().noneMatch(jdk -> jdk.feature() == feature))
-                .toList();
-        return "Balsa is tested on " + found
-                + (missing.isEmpty()
-                        ? ""
-                        : "; not installed, and so not tested: " + missing + " (looked in " + USUAL_PLACE
-                                + " and in variables such as JAVA_HOME_21_X64)");
+        return "Balsa is tested on " + all() + " (looked in " + USUAL_PLACE
+                + " and in variables such as JAVA_HOME_26_X64)";
     }
 
     private static List<Path> homes() throws IOException {

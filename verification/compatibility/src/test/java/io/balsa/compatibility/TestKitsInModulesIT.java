@@ -18,10 +18,6 @@ class TestKitsInModulesIT {
     private static final String PROJECT = "verification/compatibility/src/test/applications/kits";
     private static final List<String> TESTS = List.of("Cluster", "Group", "State", "Simulator", "Proxy");
 
-    /** Maven 3.8 has an older compiler plugin, which knows no modules. */
-    private static final String COMPILER =
-            "<plugin><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>";
-
     @TempDir
     private Path repository;
 
@@ -49,9 +45,7 @@ class TestKitsInModulesIT {
 
         // Each test class gets a JVM of its own, in which no other kit has asked for the exports.
         new Application(directory, repository)
-                .copyOf(
-                        PROJECT,
-                        Map.of("</dependencies>", otherKits + "</dependencies>", "<plugins>", "<plugins>" + COMPILER))
+                .copyOf(PROJECT, Map.of("</dependencies>", otherKits + "</dependencies>"))
                 .replace("src/main/java/module-info.java", Map.of("io.balsa.lock", module))
                 .runMaven("test", "-DreuseForks=false");
 

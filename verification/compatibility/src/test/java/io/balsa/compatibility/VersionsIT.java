@@ -24,8 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
 class VersionsIT {
-    private static final int FIRST_TO_WARN_OF_UNSAFE = 24;
-
     private static Program program;
 
     @BeforeAll
@@ -48,19 +46,19 @@ class VersionsIT {
     @MethodSource("places")
     void itWorksOnTheClassPath(Jdk jdk, Libraries libraries, @TempDir Path directory) throws Exception {
         Ended ended = program.runOnClassPath(Program.THREE_NODES, jdk, withoutLog(libraries), directory);
-        expectSuccess(jdk, libraries, ended);
+        expectSuccess(libraries, ended);
     }
 
     @ParameterizedTest
     @MethodSource("places")
     void itWorksAsAModule(Jdk jdk, Libraries libraries, @TempDir Path directory) throws Exception {
         Ended ended = program.runAsModule(jdk, withoutLog(libraries), directory);
-        expectSuccess(jdk, libraries, ended);
+        expectSuccess(libraries, ended);
     }
 
-    private static void expectSuccess(Jdk jdk, Libraries libraries, Ended ended) {
-        if (libraries == Libraries.SPRING_BOOT_3 && jdk.feature() >= FIRST_TO_WARN_OF_UNSAFE) {
-            // These versions of Java warn of methods that Netty 4.1 and Protobuf 3 call, with or without Balsa.
+    private static void expectSuccess(Libraries libraries, Ended ended) {
+        if (libraries == Libraries.SPRING_BOOT_3) {
+            // Java warns of methods that Netty 4.1 and Protobuf 3 call, with or without Balsa.
             assertThat(ended.errors()).allMatch(line -> line.startsWith("WARNING: "));
         } else {
             assertThat(ended.errors()).isEmpty();

@@ -31,7 +31,7 @@ public final class RedisChannels implements AutoCloseable {
 
     /** A channel, or a pattern for the names of channels. */
     public record Subscription(String name, boolean isPattern) {
-        // Java 17 caches a handle for the generated methods, which keeps a redeployed application's classes loaded.
+        // The JDK caches a handle for the generated methods, which keeps a redeployed application's classes loaded.
         @Override
         public boolean equals(Object other) {
             return other instanceof Subscription that && name.equals(that.name) && isPattern == that.isPattern;

@@ -76,7 +76,7 @@ public final class DatabaseServer implements AutoCloseable {
                 List.of(),
                 MARIADB,
                 TestServers.require("mariadbd"),
-                "jdbc:mariadb://127.0.0.1:PORT/balsa?user=balsa");
+                "jdbc:mariadb://127.0.0.1:PORT/balsa?user=balsa&sslMode=disable");
     }
 
     public String url() {

@@ -76,7 +76,6 @@ public final class DriverInbox {
             }
         } catch (InterruptedException e) {
             // Only its owner ends the driver, and not in this way.
-            Thread.interrupted();
         }
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The core processes every type of {@link Input} and {@link Message}. The compiler of Java 17 does not check that for a chain of
+ * The core processes every type of {@link Input} and {@link Message}. The compiler does not check that for a chain of
  * {@code instanceof}. A type that the core forgets would otherwise be ignored without a sign.
  */
 class KnownTypesTest {

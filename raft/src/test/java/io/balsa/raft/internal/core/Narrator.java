@@ -110,6 +110,7 @@ final class Narrator implements ClusterObserver {
         tell(server.id().value() + " HALTS: " + violation.getMessage());
     }
 
+    @SuppressWarnings("AnnotateFormatMethod")
     private void tellDetail(String format, Object... arguments) {
         if (!onlyOutcomes) {
             tell(String.format(Locale.ROOT, format, arguments));

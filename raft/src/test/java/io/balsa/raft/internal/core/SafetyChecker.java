@@ -522,6 +522,7 @@ final class SafetyChecker implements ClusterObserver {
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod")
     private static void require(boolean condition, String rule, Object... arguments) {
         if (!condition) {
             throw new AssertionError("broken: " + String.format(Locale.ROOT, rule, arguments));

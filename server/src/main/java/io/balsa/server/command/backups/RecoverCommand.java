@@ -109,8 +109,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    @SuppressWarnings(
-            "SystemConsoleNull") // Since JDK 22 a console without a terminal reads null at the end of the input.
+    @SuppressWarnings("SystemConsoleNull") // Without a terminal, there is no console, or it reads null.
     private void ask(String reach, String stopWhom) {
         output.note(reach);
         output.note(

@@ -114,7 +114,7 @@ public final class ChildProcess implements AutoCloseable {
                 .anyMatch(directory -> new File(directory.isEmpty() ? "." : directory, file).isFile());
     }
 
-    /** The system's words from "error=13, Permission denied" or, on JDK 25, "error: 13 (Permission denied)". */
+    /** The system's words from "error: 13 (Permission denied)" or, on Windows, "error=5, Access is denied". */
     private static String reason(IOException e) {
         return String.valueOf(e.getMessage())
                 .replaceFirst("^.*error=\\d+, ", "")

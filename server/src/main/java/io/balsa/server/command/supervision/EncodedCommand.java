@@ -1,7 +1,6 @@
 package io.balsa.server.command.supervision;
 
 import io.balsa.raft.internal.platform.files.PlatformFiles;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +47,7 @@ final class EncodedCommand {
     }
 
     private static boolean encodesAll() {
-        // JDK 17 encodes by the first, later ones by the second.
-        return Charset.defaultCharset().equals(StandardCharsets.UTF_8)
-                && "UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding"));
+        return "UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding"));
     }
 
     private static boolean isAscii(String text) {

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  * {@code apply}, and two writes inside a callback of a JDK type. Each call pauses at most twice per batch, so later iterations
  * of a loop are not checked.
  *
- * <p>From Java 21 on, {@code -XX:+EnableDynamicAgentLoading} silences the JVM's warning about the agent. If it can't attach,
+ * <p>{@code -XX:+EnableDynamicAgentLoading} silences the JVM's warning about the agent. If it can't attach,
  * the check logs a warning, and pauses only between commands.
  *
  * @param <S> the type of the store

@@ -37,7 +37,7 @@ class KotlinCoroutinesTest {
             "-no-stdlib",
             "-nowarn",
             "-jvm-target",
-            "17",
+            "25",
             "-cp",
             System.getProperty("java.class.path"),
             "-d",

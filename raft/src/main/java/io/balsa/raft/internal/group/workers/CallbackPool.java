@@ -12,12 +12,7 @@ final class CallbackPool implements Executor {
     private final String owner;
     private final int parallelism;
     private final AtomicInteger number = new AtomicInteger();
-
-    /** Guarded by this. */
-    private Pool pool;
-
-    /** Whether the pool was denied a thread. JDK 17 counts that thread forever, so the next task gets a new pool. */
-    private volatile boolean isMiscounted;
+    private final Pool pool;
 
     /** @param owner a part of the threads' names */
     CallbackPool(String owner, int parallelism) {
@@ -28,12 +23,6 @@ final class CallbackPool implements Executor {
 
     @Override
     public synchronized void execute(Runnable work) {
-        if (isMiscounted && !pool.isShutdown()) {
-            Pool miscounted = pool;
-            pool = new Pool();
-            isMiscounted = false;
-            miscounted.shutdown();
-        }
         pool.executeOrForget(ForkJoinTask.adapt(() -> runAndReport(work)));
     }
 
@@ -45,7 +34,6 @@ final class CallbackPool implements Executor {
     private ForkJoinWorkerThread newThread(ForkJoinPool of) {
         // Outside of execute, the error of a start would reach application code that waits for a future.
         if (!Thread.holdsLock(this) && !ThreadShortage.canStartThread()) {
-            isMiscounted = true;
             return null;
         }
         ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(of);

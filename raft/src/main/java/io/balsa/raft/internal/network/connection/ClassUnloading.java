@@ -4,7 +4,10 @@ import io.balsa.raft.internal.base.logging.Log;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Proxy;
 import java.lang.runtime.ObjectMethods;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.List;
 
 /**
@@ -16,9 +19,6 @@ final class ClassUnloading {
 
     /** A system property that Netty reads once. */
     private static final String FLIGHT_RECORDER = "io.netty.jfr.enabled";
-
-    /** Since this version, the JDK does not keep the classes of records in memory. */
-    private static final int RECORDS_ARE_FREE = 19;
 
     private ClassUnloading() {}
 
@@ -46,19 +46,20 @@ final class ClassUnloading {
     }
 
     /**
-     * Makes the JDK forget the record class whose {@code equals}, {@code hashCode} or {@code toString} it linked last (JDK-8078641). The
-     * JDK remembers one class, so linking these methods for a class of the JDK replaces it.
+     * Makes the JDK forget the record class whose {@code equals}, {@code hashCode} or {@code toString} it linked last.
+     * The JDK keeps a soft reference to one class that can be unloaded, so linking these methods for another such class
+     * replaces it.
      */
     static void finish() {
-        if (Runtime.version().feature() >= RECORDS_ARE_FREE
-                || ClassUnloading.class.getClassLoader() == ClassLoader.getSystemClassLoader()) {
+        if (ClassUnloading.class.getClassLoader() == ClassLoader.getSystemClassLoader()) {
             return;
         }
-        MethodHandle text = MethodHandles.identity(String.class);
-        try {
+        try (URLClassLoader empty = new URLClassLoader(new URL[0], null)) {
+            Class<?> other = Proxy.newProxyInstance(empty, new Class<?>[] {Runnable.class}, (_, _, _) -> null)
+                    .getClass();
+            MethodHandle self = MethodHandles.identity(other);
             for (String method : List.of("equals", "hashCode", "toString")) {
-                ObjectMethods.bootstrap(
-                        MethodHandles.publicLookup(), method, MethodHandle.class, String.class, "text", text);
+                ObjectMethods.bootstrap(MethodHandles.publicLookup(), method, MethodHandle.class, other, "self", self);
             }
         } catch (Throwable e) {
             LOG.debug("the JDK may keep the classes of this application until another record is compared", e);

@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.node.gate;
 
 import io.balsa.raft.port.Clock;
-import java.lang.reflect.Method;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -21,9 +20,6 @@ public final class ReaderTicket {
     private static final int GRACE_FACTOR = 4;
     private static final long NEW = -1;
     private static final long CLAIMED = -2;
-
-    /** Null on a JDK without virtual threads. */
-    private static final Method IS_VIRTUAL = findIsVirtual();
 
     final Thread thread = Thread.currentThread();
 
@@ -48,20 +44,7 @@ public final class ReaderTicket {
 
     /** The operating system soon runs a platform thread however busy the others are, so it is worth waiting for. */
     public static ReaderTicket ofCurrentThread() {
-        try {
-            boolean isVirtual = IS_VIRTUAL != null && (boolean) IS_VIRTUAL.invoke(Thread.currentThread());
-            return new ReaderTicket(isVirtual ? MIN_GRACE_NANOS : MAX_GRACE_NANOS);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Thread.isVirtual can't be called", e);
-        }
-    }
-
-    private static Method findIsVirtual() {
-        try {
-            return Thread.class.getMethod("isVirtual");
-        } catch (NoSuchMethodException beforeJava21) {
-            return null;
-        }
+        return new ReaderTicket(Thread.currentThread().isVirtual() ? MIN_GRACE_NANOS : MAX_GRACE_NANOS);
     }
 
     /** For the reader, which has arrived during an exclusion. A later phase may have blocked the ticket already. */

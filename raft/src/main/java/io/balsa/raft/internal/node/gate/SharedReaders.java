@@ -61,7 +61,7 @@ public final class SharedReaders {
     public int tryEnter() {
         Slots all = slots == null ? createSlots() : slots;
         Thread thread = Thread.currentThread();
-        long id = thread.getId();
+        long id = thread.threadId();
         for (int probe = 0; probe < slotCount && !excludes(phase); probe++) {
             int slot = (int) (id + probe) & (slotCount - 1);
             if (all.threadIds.compareAndSet(offsetOf(slot), FREE, id)) {
@@ -197,7 +197,7 @@ public final class SharedReaders {
         Thread thread = Thread.currentThread();
         Slots all = slots;
         for (int slot = 0; all != null && slot < slotCount; slot++) {
-            if (all.threadIds.get(offsetOf(slot)) == thread.getId()) {
+            if (all.threadIds.get(offsetOf(slot)) == thread.threadId()) {
                 return true;
             }
         }

@@ -16,6 +16,7 @@ public class QueuingPool extends ThreadPoolExecutor {
      * @param size the most threads at once
      * @param idle after this time without a task, a thread exits
      */
+    @SuppressWarnings("this-escape") // PoolThreads uses the pool only after the first task.
     public QueuingPool(int size, Duration idle, BlockingQueue<Runnable> queue, ThreadFactory factory) {
         super(size, size, idle.toNanos(), TimeUnit.NANOSECONDS, queue);
         threads = new PoolThreads(this, factory, () -> ThreadShortage.runUrgent(queue));

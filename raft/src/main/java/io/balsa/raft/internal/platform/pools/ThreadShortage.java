@@ -3,8 +3,6 @@ package io.balsa.raft.internal.platform.pools;
 import io.balsa.raft.internal.base.heap.FullHeap;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.port.DaemonThreads;
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -167,18 +165,10 @@ public final class ThreadShortage {
 
     private static void ensureStandby() {
         if (standby == null) {
-            Thread starting = ContextLoaders.neutral(newStandby());
+            Thread starting = ContextLoaders.neutral(new Standby());
             starting.start();
             standby = starting;
         }
-    }
-
-    /** Before JDK 24, a new thread keeps the class loaders of all callers. This one may outlive their application. */
-    @SuppressWarnings("removal")
-    private static Thread newStandby() {
-        return Runtime.version().feature() < 24
-                ? AccessController.doPrivileged((PrivilegedAction<Thread>) Standby::new)
-                : new Standby();
     }
 
     private static void release() {

@@ -19,7 +19,6 @@ public final class RuntimeFlags {
             new JdkPackage("java.base", "java.lang.reflect", true),
             new JdkPackage("java.base", "sun.nio.ch", true));
 
-    /** Only JDK 23 and later know it. */
     static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
     private RuntimeFlags() {}

@@ -51,12 +51,12 @@ class TlsThreadTest {
                     .filter(thread -> thread.getName().startsWith("balsa-network-watched-tls"))
                     .findAny()
                     .orElseThrow();
-            long idleBytes = memory.getThreadAllocatedBytes(forTls.getId());
+            long idleBytes = memory.getThreadAllocatedBytes(forTls.threadId());
 
             assertThat(client.submit(new ClientRequest.Propose(new byte[] {7})).join())
                     .isInstanceOf(ClientResponse.Applied.class);
 
-            assertThat(memory.getThreadAllocatedBytes(forTls.getId()) - idleBytes)
+            assertThat(memory.getThreadAllocatedBytes(forTls.threadId()) - idleBytes)
                     .isGreaterThan(HANDSHAKE_BYTES);
         }
         assertThat(forTls.isAlive()).isFalse();

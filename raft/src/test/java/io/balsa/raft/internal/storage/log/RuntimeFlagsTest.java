@@ -13,8 +13,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 class RuntimeFlagsTest {
     @Test
@@ -51,7 +49,6 @@ class RuntimeFlagsTest {
 
     @Test
     @Tag("slow")
-    @EnabledForJreRange(min = JRE.JAVA_23, disabledReason = "earlier JDKs can't deny sun.misc.Unsafe")
     void aJvmThatDeniesUnsafeGetsTheFlagThatAllowsIt() throws Exception {
         List<String> flags = new ArrayList<>(RuntimeFlags.needed());
         flags.add("--sun-misc-unsafe-memory-access=deny");

@@ -308,14 +308,14 @@ public class SegmentedLogFailureTest {
         List<String> lines = ended.output()
                 .lines()
                 .filter(line -> !line.matches(".* (DEBUG|INFO) net\\.openhft\\..*"))
-                .filter(line -> !isWarningOfNewerJdk(line))
+                .filter(line -> !isWarningOfJdk(line))
                 .toList();
         assertThat(lines).containsExactly("done");
     }
 
-    /** JDK 24 and later warn about native access and Unsafe of any library; only flags that JDK 17 lacks end that. */
-    private static boolean isWarningOfNewerJdk(String line) {
-        return Runtime.version().feature() >= 24 && (line.isBlank() || line.startsWith("WARNING: "));
+    /** The JDK warns about native access and Unsafe of any library. */
+    private static boolean isWarningOfJdk(String line) {
+        return line.isBlank() || line.startsWith("WARNING: ");
     }
 
     /** Uses a log, closes it, and prints the remaining threads. */

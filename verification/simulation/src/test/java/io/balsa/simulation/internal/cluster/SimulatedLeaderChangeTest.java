@@ -62,7 +62,10 @@ class SimulatedLeaderChangeTest {
     }
 
     private final List<Writer> writers = new ArrayList<>();
+
+    @SuppressWarnings("UndefinedEquals") // Futures are equal only to themselves.
     private final Set<CompletableFuture<ClientResponse>> atLeader = new LinkedHashSet<>();
+
     private World world;
     private Cluster cluster;
     private Product product;

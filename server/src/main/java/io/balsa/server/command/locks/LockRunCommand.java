@@ -178,7 +178,7 @@ final class LockRunCommand extends ClusterCommand {
     }
 
     private int await(ChildProcess running) throws InterruptedException {
-        Orphans.reapIfFirstProcess(running.pid(), output);
+        Orphans.reapIfFirstProcess(running.pid());
         int exitCode = running.await();
         running.awaitSurvivors(killAfter, isLost::isDone, this::tellOfSurvivors);
         return exitCode;

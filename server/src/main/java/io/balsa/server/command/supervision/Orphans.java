@@ -1,12 +1,10 @@
 package io.balsa.server.command.supervision;
 
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Pointer;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.platform.pools.SchedulingPool;
-import io.balsa.server.command.shared.Output;
+import io.balsa.server.base.LibC;
+import java.io.IOException;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -16,18 +14,13 @@ import java.util.stream.Collectors;
  */
 public final class Orphans {
     private static final long FIRST_PROCESS = 1;
-    private static final int WITHOUT_WAITING = 1; // WNOHANG
     private static final long PERIOD_MILLIS = 500;
 
-    private final ScheduledExecutorService thread;
     private final long command;
-    private final Output output;
     private Set<Long> zombies = Set.of();
 
-    private Orphans(ScheduledExecutorService thread, long command, Output output) {
-        this.thread = thread;
+    private Orphans(long command) {
         this.command = command;
-        this.output = output;
     }
 
     /**
@@ -36,10 +29,11 @@ public final class Orphans {
      * @param command the process that this one has started and waits for
      */
     @SuppressWarnings("FutureReturnValueIgnored")
-    public static void reapIfFirstProcess(long command, Output output) {
+    public static void reapIfFirstProcess(long command) {
         if (ProcessHandle.current().pid() == FIRST_PROCESS) {
-            Orphans orphans = new Orphans(new SchedulingPool("balsa-orphans"), command, output);
-            orphans.thread.scheduleWithFixedDelay(orphans::reap, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+            Orphans orphans = new Orphans(command);
+            new SchedulingPool("balsa-orphans")
+                    .scheduleWithFixedDelay(orphans::reap, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -50,24 +44,15 @@ public final class Orphans {
                 .map(ProcessHandle::pid)
                 .filter(pid -> pid != command && ProcessStates.isZombie(pid))
                 .collect(Collectors.toSet());
-        try {
-            present.stream()
-                    .filter(zombies::contains)
-                    .forEach(pid -> LibC.waitpid(pid.intValue(), Pointer.NULL, WITHOUT_WAITING));
-            zombies = present;
-        } catch (LinkageError noNativeCode) {
-            output.note(
-                    "ended processes stay as zombies, because this is process 1 and may load no native code; start the container"
-                            + " with docker run --init, or set shareProcessNamespace: true in the pod");
-            thread.shutdown();
-        }
+        present.stream().filter(zombies::contains).forEach(Orphans::reapOne);
+        zombies = present;
     }
 
-    private static final class LibC {
-        static {
-            Native.register(LibC.class, NativeLibrary.getProcess());
+    private static void reapOne(long pid) {
+        try {
+            LibC.reap(pid);
+        } catch (IOException failure) {
+            Log.of(Orphans.class).debug("can't reap an orphan", failure);
         }
-
-        static native int waitpid(int pid, Pointer status, int options);
     }
 }

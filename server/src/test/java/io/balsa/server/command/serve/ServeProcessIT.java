@@ -8,17 +8,20 @@ import io.balsa.server.base.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.SystemdSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code serve} as a process: its start, its end, and the errors that keep it from starting. */
@@ -131,20 +134,17 @@ class ServeProcessIT {
     }
 
     @Test
-    void tellsSystemdThatItIsReady() throws IOException {
-        Path tools = Files.createDirectory(directory.resolve("tools"));
-        Path notice = directory.resolve("notice");
-        Path command = Files.writeString(tools.resolve("systemd-notify"), "#!/bin/sh\necho \"$@\" >" + notice + "\n");
-        Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "systemd runs only on Linux")
+    void tellsSystemdThatItIsReady() {
+        String socket = directory.resolve("socket").toString();
         JarCluster cluster = JarCluster.of(directory, 1);
-        Map<String, String> environment = Map.of(
-                "NOTIFY_SOCKET", directory.resolve("socket").toString(), "PATH", tools + ":" + System.getenv("PATH"));
         List<String> serve =
                 List.of("serve", "--config", cluster.configure("n1").toString());
-        try (JarProcess node = JarProcess.start(directory, environment, serve)) {
-            await().atMost(JarProcess.PATIENCE).until(() -> Files.exists(notice) && Files.size(notice) > 0);
+        try (SystemdSocket systemd = new SystemdSocket(socket);
+                JarProcess node = JarProcess.start(directory, Map.of("NOTIFY_SOCKET", socket), serve)) {
+            assertThat(await().atMost(JarProcess.PATIENCE).until(systemd::poll, Optional::isPresent))
+                    .hasValue("READY=1\nSTATUS=node n1 takes clients at " + cluster.address("n1"));
             assertThat(node.isAlive()).isTrue();
-            assertThat(notice).hasContent("--ready --status=node n1 takes clients at " + cluster.address("n1"));
         }
     }
 

@@ -37,9 +37,8 @@ jobs:
           # The upgrade tests build the latest release, and the check of line lengths compares with earlier commits.
           fetch-depth: 0
           persist-credentials: false
-      # It installs the JDK for Windows, and the API server of Kubernetes.
-      - if: matrix.shard == 'rest' || matrix.shard == 'server'
-        uses: mamba-org/setup-micromamba@v3
+      # It installs the JDK, Node.js and the API server of Kubernetes.
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           generate-run-shell: false

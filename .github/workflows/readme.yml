@@ -22,8 +22,15 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      # In Git Bash, pwd -W prints the path as Windows spells it.
+      - name: Install Maven 3.10
+        shell: bash
+        run: |
+          scripts/install-maven "$HOME/maven"
+          cd "$HOME/maven/bin"
+          { pwd -W 2>/dev/null || pwd; } >>"$GITHUB_PATH"
       # Without CI, a test that lacks an optional program is skipped, as on a newcomer's machine.
       - if: runner.os != 'Windows'
         run: |

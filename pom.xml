@@ -703,8 +703,7 @@
           <!-- Puts src/main/module/module-info.java into the jar. The build itself stays on the class path. -->
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
-          <!-- 1.3.0 declares the folder of the .proto files as a package, which two modules would then share. -->
-          <version>1.2.2.Final</version>
+          <version>1.3.0.Final</version>
           <executions>
             <execution>
               <id>module-descriptor</id>
@@ -746,6 +745,8 @@
           <version>5.1.14</version>
           <configuration>
             <protoc>${protoc.version}</protoc>
+            <!-- The folder of the .proto files would be a package that two modules share, which the module path rejects. -->
+            <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
           </configuration>
           <executions>
             <execution>

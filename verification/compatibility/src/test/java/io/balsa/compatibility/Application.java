@@ -185,7 +185,7 @@ final class Application {
         String output = Files.readString(log);
         if (System.getenv("CI") == null) {
             assumeTrue(
-                    exitCode == 0 || !output.contains("Could not transfer"),
+                    exitCode == 0 || !output.contains("Could not transfer artifact"),
                     "Maven can't download what an application needs");
         }
         assertThat(exitCode).as(output).isZero();

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** The system calls that the JDK lacks, on 64-bit systems. They are rare, so each call links its function anew. */
+/** The system calls that the JDK lacks, on 64-bit systems. They are rare, so their method handles are not cached. */
 public final class LibC {
     private static final int EINTR = 4;
     private static final int WNOHANG = 1;

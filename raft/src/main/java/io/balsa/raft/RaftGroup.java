@@ -80,6 +80,29 @@ public final class RaftGroup<M> implements AutoCloseable {
         return node.id();
     }
 
+    /** Applies a command and waits for its result, with the request timeout; see {@link #call(byte[], Duration)}. */
+    public byte[] call(byte[] command) {
+        return call(command, requestTimeout);
+    }
+
+    /**
+     * Proposes a command and waits for its result. It has the guarantees of {@link #propose(byte[], Duration)}, and
+     * follows the commands that were proposed before. If too many calls are in flight, it waits for its turn, so any
+     * number of threads may call at once. It needs no thread of the executor.
+     *
+     * <p>An interrupt ends the call with one of the first two exceptions, and the interrupt status stays set.
+     *
+     * @param timeout includes the wait for capacity and for a leader
+     * @return the result of the state
+     * @throws NotAppliedException if the command was certainly not applied, and never will be
+     * @throws io.balsa.raft.client.OutcomeUnknownException if it may have been applied, or may still be. It is never
+     *     applied after a later command of this object
+     * @throws IllegalStateException if it would wait for its own thread, which is in a command or a read of this member
+     */
+    public byte[] call(byte[] command, Duration timeout) {
+        return calls.call(node, command, timeout);
+    }
+
     /** Proposes a command with the request timeout; see {@link #propose(byte[], Duration)}. */
     public CompletableFuture<byte[]> propose(byte[] command) {
         return propose(command, requestTimeout);

@@ -69,6 +69,19 @@ public final class RaftGroupClient implements AutoCloseable {
         return new Builder(List.of(addresses));
     }
 
+    /** Applies a command and waits for its result, with the request timeout; see {@link #call(byte[], Duration)}. */
+    public byte[] call(byte[] command) {
+        return call(command, requestTimeout);
+    }
+
+    /**
+     * Proposes a command and waits for its result, as {@link RaftGroup#call(byte[], Duration)} does: it waits for
+     * capacity, can be interrupted, and throws the exceptions of {@link io.balsa.raft.client} unwrapped.
+     */
+    public byte[] call(byte[] command, Duration timeout) {
+        return session.call(command, timeout);
+    }
+
     /** Proposes a command with the request timeout; see {@link #propose(byte[], Duration)}. */
     public CompletableFuture<byte[]> propose(byte[] command) {
         return propose(command, requestTimeout);
@@ -80,6 +93,25 @@ public final class RaftGroupClient implements AutoCloseable {
      */
     public CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
         return session.propose(command, timeout);
+    }
+
+    /** Asks the latest state with the request timeout; see {@link #ask(ReadConsistency, Duration, byte[])}. */
+    public byte[] ask(byte[] query) {
+        return ask(ReadConsistency.LINEARIZABLE, requestTimeout, query);
+    }
+
+    /**
+     * Like {@link #query(ReadConsistency, Duration, byte[])}, but waits for the response. If too many such calls are in
+     * flight, it waits for its turn, so any number of threads may ask at once.
+     *
+     * @param timeout includes the wait for capacity and for a leader
+     * @return the state's response
+     * @throws io.balsa.raft.client.MalformedRequestException if the state rejects the query
+     * @throws io.balsa.raft.client.NotAppliedException after the timeout; if this client is closed; or if the thread is
+     *     interrupted, and then its interrupt status stays set
+     */
+    public byte[] ask(ReadConsistency consistency, Duration timeout, byte[] query) {
+        return session.ask(Objects.requireNonNull(consistency, "consistency"), query, timeout);
     }
 
     /** Queries the latest state with the request timeout; see {@link #query(ReadConsistency, Duration, byte[])}. */

@@ -199,6 +199,12 @@ public final class RaftNode implements RaftService, HealthView.Node, AutoCloseab
         return callerReads.read(consistency, minIndex, timeoutNanos, query, unserved);
     }
 
+    /** Whether the calling thread is in a command or a read, so that this node applies nothing until it returns. */
+    public boolean isStateHeldByCurrentThread() {
+        var readers = machinery.applier.readers();
+        return readers.isExcludedByCurrentThread() || readers.includesCurrentThread();
+    }
+
     /**
      * Changes the members of the group, if this node leads. Only one change can be under way.
      *

@@ -199,7 +199,11 @@ public final class Dispatcher {
 
     /** Starts a call of a direct user, within the limits of its kind. */
     public <T> CompletableFuture<T> submit(Call<T> call) {
-        CallRoom room = rooms.get(call.kind());
+        return submit(call, rooms.get(call.kind()));
+    }
+
+    /** Starts a call within the given limit. */
+    <T> CompletableFuture<T> submit(Call<T> call, CallRoom room) {
         boolean fits = call.charge(room);
         Optional<String> limit =
                 fits ? leftRequests.get(call.kind()).limitFor(call.bytes()) : Optional.of(room.limitMet());

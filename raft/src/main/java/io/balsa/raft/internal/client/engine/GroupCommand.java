@@ -8,9 +8,17 @@ import io.balsa.raft.internal.state.sessions.SessionCommand.Outcome;
 import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A command of a {@link GroupProposer}, which keeps it until it fits into a window. Owned by the loop after its construction. */
 final class GroupCommand extends Entrant {
+    /** The loop and an interrupted caller race to end {@code QUEUED}. The other two are final. */
+    private enum Stage {
+        QUEUED,
+        SENT,
+        WITHDRAWN
+    }
+
     final byte[] bytes;
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
@@ -25,12 +33,45 @@ final class GroupCommand extends Entrant {
     private final long timeoutNanos;
     private boolean hasLostSession;
 
+    /** Null unless the caller blocks, since no other can withdraw its command. */
+    private final AtomicReference<Stage> stage;
+
     GroupCommand(GroupProposer proposer, LeadershipBinding binding, byte[] bytes, long sinceNanos, long timeoutNanos) {
+        this(proposer, binding, bytes, sinceNanos, timeoutNanos, null);
+    }
+
+    private GroupCommand(
+            GroupProposer proposer,
+            LeadershipBinding binding,
+            byte[] bytes,
+            long sinceNanos,
+            long timeoutNanos,
+            AtomicReference<Stage> stage) {
+        this.stage = stage;
         this.proposer = proposer;
         this.binding = binding;
         this.bytes = bytes;
         this.sinceNanos = sinceNanos;
         this.timeoutNanos = Math.max(0, timeoutNanos);
+    }
+
+    /** A command whose caller waits for it. */
+    static GroupCommand blocking(GroupProposer proposer, byte[] bytes, long sinceNanos, long timeoutNanos) {
+        return new GroupCommand(proposer, null, bytes, sinceNanos, timeoutNanos, new AtomicReference<>(Stage.QUEUED));
+    }
+
+    boolean isBlocking() {
+        return stage != null;
+    }
+
+    /** Returns false if the caller has withdrawn the command. */
+    boolean markSent() {
+        return stage == null || stage.compareAndExchange(Stage.QUEUED, Stage.SENT) != Stage.WITHDRAWN;
+    }
+
+    /** For the caller of a blocking command. Returns true if it was never sent, and never will be. */
+    boolean withdraw() {
+        return stage.compareAndSet(Stage.QUEUED, Stage.WITHDRAWN);
     }
 
     long restNanos(long nowNanos) {

@@ -7,6 +7,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
 import java.security.SecureRandom;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 
 /**
@@ -35,11 +37,13 @@ public final class GroupProposer {
     private static final int MAX_RESULT_BYTES_IN_FLIGHT = 16 << 20;
 
     private static final int AVERAGED_RESULTS = 16;
+    private static final String NOT_APPLIED = "the command was not applied: ";
 
     private final Dispatcher dispatcher;
     private final Optional<String> member;
     private final LongConsumer onApplied;
     private final CallRoom capacity = new CallRoom(MAX_COMMANDS, MAX_BYTES);
+    private final BlockingCallers callers;
 
     /** The commands that are in no window, in the order of their calls. */
     private final TreeSet<GroupCommand> waiting = new TreeSet<>(Comparator.comparingLong(command -> command.number));
@@ -96,6 +100,7 @@ public final class GroupProposer {
         this.dispatcher = Dispatcher.of(client);
         this.member = member;
         this.onApplied = onApplied;
+        this.callers = new BlockingCallers(dispatcher, NOT_APPLIED);
         dispatcher.loop().onFailure(this::repair);
     }
 
@@ -109,6 +114,52 @@ public final class GroupProposer {
         LeadershipBinding current = leadership;
         boolean isCurrent = current != null && current.fencingToken == fencingToken;
         return propose(isCurrent ? current : LeadershipBinding.ended(fencingToken), bytes, timeoutNanos);
+    }
+
+    /**
+     * Like {@link #propose}, but waits for capacity and for the result, and throws the failure. It copies the bytes
+     * only once it has capacity, so that waiting callers take no further heap.
+     */
+    public byte[] call(byte[] bytes, long timeoutNanos) {
+        if (!capacity.canEverHold(bytes.length)) {
+            throw tooLarge(bytes);
+        }
+        long sinceNanos = dispatcher.nanoTime();
+        callers.enter(bytes.length, sinceNanos, timeoutNanos);
+        GroupCommand command;
+        try {
+            command = GroupCommand.blocking(this, bytes.clone(), sinceNanos, timeoutNanos);
+        } catch (OutOfMemoryError full) {
+            callers.leave(bytes.length);
+            throw full;
+        }
+        submit(command);
+        try {
+            return command.result.get();
+        } catch (ExecutionException failure) {
+            throw Futures.rethrown(failure);
+        } catch (InterruptedException _) {
+            RequestException failure = interrupted(command);
+            Thread.currentThread().interrupt();
+            throw failure;
+        }
+    }
+
+    /** A command that was sent stays in its window, which keeps the order and counts it until it ends. */
+    private RequestException interrupted(GroupCommand command) {
+        String reason = BlockingCallers.INTERRUPTED;
+        if (!command.withdraw()) {
+            return Dispatcher.because(
+                    new OutcomeUnknownException("the command may or may not be applied: " + reason), reason);
+        }
+        dispatcher.loop().execute(() -> {
+            if (waiting.remove(command)) {
+                command.cancelAlarm.run();
+                complete(command, null, notApplied(reason));
+                sendWaiting();
+            }
+        });
+        return notApplied(reason);
     }
 
     /**
@@ -138,10 +189,19 @@ public final class GroupProposer {
                     null,
                     capacity.canEverHold(bytes.length)
                             ? notApplied("too many commands are in flight: " + capacity.limitMet())
-                            : new MalformedRequestException("the command was rejected: " + bytes.length
-                                    + " bytes exceed the limit for all commands in flight; split it"));
+                            : tooLarge(bytes));
             return command.result;
         }
+        submit(command);
+        return command.result;
+    }
+
+    private static RequestException tooLarge(byte[] command) {
+        return new MalformedRequestException("the command was rejected: " + command.length
+                + " bytes exceed the limit for all commands in flight; split it");
+    }
+
+    private void submit(GroupCommand command) {
         dispatcher.loop().execute(() -> {
             try {
                 accept(command);
@@ -150,7 +210,6 @@ public final class GroupProposer {
                 throw defect;
             }
         });
-        return command.result;
     }
 
     /**
@@ -236,6 +295,10 @@ public final class GroupProposer {
     }
 
     private void send(GroupCommand command) {
+        if (!command.markSent()) {
+            complete(command, null, notApplied(BlockingCallers.INTERRUPTED));
+            return;
+        }
         command.session = session;
         session.inFlight++;
         session.window.add(command);
@@ -367,6 +430,12 @@ public final class GroupProposer {
             return;
         }
         command.isCompleted = true;
+        if (command.isBlocking()) {
+            // Its future has no continuation, so it needs no executor, whose only thread may be the caller.
+            callers.leave(command.bytes.length);
+            Futures.complete(command.result, result, failure);
+            return;
+        }
         dispatcher.complete(() -> {
             capacity.leave(command.bytes.length);
             if (failure == null) {
@@ -378,6 +447,6 @@ public final class GroupProposer {
     }
 
     static RequestException notApplied(String reason) {
-        return Dispatcher.because(new NotAppliedException("the command was not applied: " + reason), reason);
+        return Dispatcher.because(new NotAppliedException(NOT_APPLIED + reason), reason);
     }
 }

@@ -79,6 +79,18 @@ public final class GroupCalls implements AutoCloseable {
         return session.propose(command, timeout);
     }
 
+    /**
+     * See {@link RaftGroup#call}. A follower could get its result from the leader while its own state is held. It fails
+     * too, since it may become the leader at any time.
+     */
+    public byte[] call(RaftNode node, byte[] command, Duration timeout) {
+        if (node.isStateHeldByCurrentThread()) {
+            throw new IllegalStateException("call would wait for its own thread, which is in a command or a read of"
+                    + " the same state; call after that has returned, or use propose without waiting");
+        }
+        return session.call(command, timeout);
+    }
+
     public CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
         return session.proposeAsLeader(fencingToken, command, timeout);
     }

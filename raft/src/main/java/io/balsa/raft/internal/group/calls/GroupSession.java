@@ -5,8 +5,10 @@ import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.engine.BlockingQueries;
 import io.balsa.raft.internal.client.engine.GroupProposer;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,6 +20,7 @@ public final class GroupSession {
     private final Log logger = Log.ofReplica(GroupSession.class);
     private final GroupProposer proposer;
     private final RaftClient reads;
+    private final BlockingQueries queries;
     /** The highest index whose effect the application has seen. */
     private final AtomicLong seenIndex = new AtomicLong();
 
@@ -25,11 +28,16 @@ public final class GroupSession {
     public GroupSession(RaftClient commands, RaftClient reads, Optional<String> member) {
         this.proposer = new GroupProposer(commands, member, this::seen);
         this.reads = reads;
+        this.queries = new BlockingQueries(reads);
     }
 
     public CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
         // A copy, because the application may change its own array.
         return proposer.propose(command.clone(), Durations.toNanos(timeout));
+    }
+
+    public byte[] call(byte[] command, Duration timeout) {
+        return proposer.call(command, Durations.toNanos(timeout));
     }
 
     CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
@@ -52,6 +60,13 @@ public final class GroupSession {
                     Futures.complete(result, failure == null ? answer.answer() : null, failure);
                 });
         return result;
+    }
+
+    public byte[] ask(ReadConsistency consistency, byte[] query, Duration timeout) {
+        ClientResponse.Answer answer =
+                queries.ask(consistency, minIndex(consistency), query, Durations.toNanos(timeout));
+        seen(answer.appliedIndex());
+        return answer.answer();
     }
 
     /** The index that a read must see because of earlier calls. */

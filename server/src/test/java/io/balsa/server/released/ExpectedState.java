@@ -29,7 +29,9 @@ import java.util.Optional;
 /** The file {@code expected.json} of a release: what its data hold, and how to log in. */
 record ExpectedState(Map<String, Object> json) {
     static ExpectedState of(Release release) throws IOException {
-        return new ExpectedState(Cli.parseJson(Files.readString(release.file("expected.json"))));
+        String json = Files.readString(release.file("expected.json"));
+        // The parser reads YAML, in which a key of over 1,024 characters needs a question mark.
+        return new ExpectedState(Cli.parseJson(json.replaceAll("\"[^\"]{1000,}\":", "? $0")));
     }
 
     /** Name and password of a user; empty if the cluster has no such user. */
@@ -52,7 +54,7 @@ record ExpectedState(Map<String, Object> json) {
     }
 
     private SessionOptions options(String role, Optional<TlsOptions> tls) {
-        SessionOptions.Builder patient = SessionOptions.builder().requestTimeout(Duration.ofMinutes(2));
+        SessionOptions.Builder patient = patient();
         tls.ifPresent(patient::tls);
         login(role).ifPresent(login -> patient.credentials(Credentials.password(login.get(0), login.get(1))));
         return patient.build();
@@ -175,6 +177,30 @@ record ExpectedState(Map<String, Object> json) {
         List<String> names = new ArrayList<>(stringsIfAny("usersWithFiles"));
         names.add(login("administrator").orElseThrow().get(0));
         assertThat(client.users().list().users()).map(Users.User::name).containsExactlyInAnyOrderElementsOf(names);
+    }
+
+    /** A backup with prepared users is from before the administrator, so its authentication is off. */
+    void assertUsersInBackup(StateClient client) {
+        List<String> prepared = stringsIfAny("preparedInBackup");
+        if (prepared.isEmpty()) {
+            assertUsers(client);
+        } else {
+            assertThat(client.users().list().users()).isEmpty();
+            assertThat(client.users().listPrepared())
+                    .map(Users.User::name)
+                    .containsExactlyInAnyOrderElementsOf(prepared);
+        }
+    }
+
+    /** Without a login if the backup has no administrator. */
+    SessionOptions optionsForBackup() {
+        return stringsIfAny("preparedInBackup").isEmpty()
+                ? options("administrator")
+                : patient().build();
+    }
+
+    private static SessionOptions.Builder patient() {
+        return SessionOptions.builder().requestTimeout(Duration.ofMinutes(2));
     }
 
     void assertLocksAreFree(Session session) {

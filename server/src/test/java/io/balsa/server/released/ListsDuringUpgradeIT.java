@@ -1,14 +1,12 @@
 package io.balsa.server.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.server.support.EventReader;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.ReleasedServer;
-import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValues;
@@ -23,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lists of one level and watches without values beside servers of the last release, which ignore both requests. */
+/** Lists of one level and watches without values beside servers of the last release. */
 @Tag("processes")
 @Tag("full")
 class ListsDuringUpgradeIT {
@@ -46,7 +44,6 @@ class ListsDuringUpgradeIT {
                 KeyValues values = session.keyValues();
                 assertThat(next().changes()).hasSameSizeAs(KEYS);
                 assertListsAndWatches(values);
-                assertOldServersRejectWhatTheyLack(cluster, values);
                 assertThat(cluster.cli("kv", "list", "app/", "--delimiter=/", "--keys-only")
                                 .succeeded()
                                 .lines())
@@ -82,16 +79,6 @@ class ListsDuringUpgradeIT {
             assertThat(change.revision()).isEqualTo(revision);
             assertThat(change.value().orElseThrow().value()).isEmpty();
         });
-    }
-
-    private static void assertOldServersRejectWhatTheyLack(JarCluster cluster, KeyValues values) {
-        assertThatThrownBy(() -> values.listChildren(KeyRange.of("x".repeat(513)), "/"))
-                .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("the prefix has more than 512 bytes");
-        assertThat(HttpApiClient.of(cluster.httpAddress("n1"))
-                        .get("/v1/watch/keys?keysOnly=true")
-                        .status())
-                .isEqualTo(400);
     }
 
     private static void assertHttpListsAndWatches(JarCluster cluster) {

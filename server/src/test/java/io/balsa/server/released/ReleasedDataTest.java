@@ -78,11 +78,11 @@ class ReleasedDataTest {
     void aBackupRestoresTheKeysOfItsTimeAndTheUser(Release release) throws IOException {
         expected = ExpectedState.of(release);
         try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("restored", restore(release, "released.backup"));
-                Session session = expected.connect(cluster.addresses(), ADMINISTRATOR);
-                StateClient client = StateClient.connect(cluster.addresses(), expected.options(ADMINISTRATOR))) {
+                Session session = Session.connect(cluster.addresses(), expected.optionsForBackup());
+                StateClient client = StateClient.connect(cluster.addresses(), expected.optionsForBackup())) {
             assertThat(expected.part("keysInBackup")).isNotEmpty();
             ExpectedState.assertKeys(session, expected.part("keysInBackup"), false);
-            expected.assertUsers(client);
+            expected.assertUsersInBackup(client);
         }
     }
 

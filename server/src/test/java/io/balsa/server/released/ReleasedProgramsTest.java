@@ -54,7 +54,7 @@ class ReleasedProgramsTest {
 
     /** These share their name with an earlier program. They take all of the data, and this many free ports. */
     private static final Map<String, Integer> WITH_ALL_DATA =
-            Map.of("5b1043c9/StoredGroups", 3, "edee71be/StoredGroups", 1);
+            Map.of("5b1043c9/StoredGroups", 3, "edee71be/StoredGroups", 1, "2c31934a/StoredGroups", 1);
 
     /** These need servers or JVM flags, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
     private static final Set<String> OF_OTHER_TESTS =

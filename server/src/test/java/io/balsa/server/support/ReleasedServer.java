@@ -32,7 +32,7 @@ import javax.tools.ToolProvider;
  */
 public record ReleasedServer(Path classes) {
     /** The last release. Its programs keep working, and its clusters upgrade node by node. */
-    public static final String COMMIT = "edee71be";
+    public static final String COMMIT = "2c31934a";
 
     private static final String MAIN = "io.balsa.server.Balsa";
 
@@ -45,7 +45,7 @@ public record ReleasedServer(Path classes) {
             "cap",
             "transaction",
             "server",
-            "integrations/backends",
+            "backends",
             "verification/simulation");
 
     private static final Pattern PROTOC_VERSION = Pattern.compile(".*<protoc.version>(.*)</protoc.version>.*");
@@ -170,14 +170,14 @@ public record ReleasedServer(Path classes) {
                 "-nowarn",
                 // As the last release was built.
                 "--release",
-                "17");
+                "25");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             String program = "server/src/main/java/io/balsa/server/";
             // These files of the last release name all its other classes, directly or not.
             List<File> first = Stream.of(
                             program + "Balsa.java",
-                            program + "LogSetup.java",
+                            program + "logging/LogSetup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroups.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroupClient.java")

@@ -316,6 +316,9 @@ public final class RaftGroup<M> implements AutoCloseable {
      * The lowest {@linkplain Builder#applicationVersion application version} among the members, learners included. Ask before you propose a command
      * that older versions don't know. A member that is down counts with the version that it announced last, and as 0 if this process has not
      * heard from it. Nothing keeps an older version from being started later.
+     *
+     * <p>So the result can fall after a restart. Let the state record that a new version is in use; see
+     * docs/reference/byte-states.md#change-your-state-machine.
      */
     public int lowestApplicationVersion() {
         return member.lowestApplicationVersion();

@@ -42,8 +42,8 @@ class DocumentsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, server, EmbeddingExample",
-        "docs/guide/library.md, server, Prices",
-        "docs/guide/library.md, raft, Payments",
+        "docs/reference/byte-states.md, server, Prices",
+        "docs/reference/byte-states.md, raft, Payments",
         "docs/reference/library-reference.md, raft, OrderNumbers",
         "docs/reference/many-groups.md, server, ManyGroupsExample",
     })

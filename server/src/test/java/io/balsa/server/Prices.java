@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.TreeMap;
 
-// The replicated map of docs/guide/library.md. PricesTest runs it on three JVMs.
+// The replicated map of docs/reference/byte-states.md. PricesTest runs it on three JVMs.
 @SuppressWarnings("DefaultCharset") // That of the terminal.
 // The example begins here.
 final class Prices implements ReplicatedState {
@@ -59,8 +59,7 @@ final class Prices implements ReplicatedState {
             new Scanner(System.in)
                     .forEachRemaining(word -> System.out.println(
                             word.contains("=")
-                                    ? new String(
-                                            group.propose(word.getBytes(UTF_8)).join(), UTF_8) // tea=3.20
+                                    ? new String(group.call(word.getBytes(UTF_8)), UTF_8) // tea=3.20
                                     : group.read(state -> state.prices.get(word))
                                             .join())); // tea
         }

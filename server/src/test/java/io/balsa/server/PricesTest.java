@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the replicated map of docs/guide/library.md on three JVMs of this machine. */
+/** Runs the replicated map of docs/reference/byte-states.md on three JVMs of this machine. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 @Tag("processes")

@@ -121,7 +121,7 @@ class StrangerIT {
             textBlock =
                     """
             docs/guide/embedding.md   | CoordinationNode.builder("n1") | .start() | coordination | .clientPort(7201).start();
-            docs/guide/library.md     | RaftGroup.builder(args[0])     | .start() | group        | .start();
+            docs/reference/byte-states.md | RaftGroup.builder(args[0])     | .start() | group        | .start();
             docs/reference/many-groups.md | RaftGroups.builder("n1")       | .open()  | groups       | .open(); node.create("teas", List.of(id)).join();
             """)
     void aProgram(String page, String from, String to, String kind, String rest) throws IOException {

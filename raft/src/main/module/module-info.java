@@ -40,7 +40,8 @@ module io.balsa.raft {
             io.balsa.spring,
             io.balsa.statemachine;
     exports io.balsa.raft.internal.base.libraries to
-            io.balsa.statemachine;
+            io.balsa.statemachine,
+            io.balsa.typed;
     exports io.balsa.raft.internal.base.logging to
             io.balsa.backends,
             io.balsa.cap,
@@ -49,7 +50,8 @@ module io.balsa.raft {
             io.balsa.simulation,
             io.balsa.spring,
             io.balsa.statemachine,
-            io.balsa.transaction;
+            io.balsa.transaction,
+            io.balsa.typed;
     exports io.balsa.raft.internal.client to
             io.balsa.backends,
             io.balsa.cap,
@@ -59,7 +61,8 @@ module io.balsa.raft {
             io.balsa.spring,
             io.balsa.statemachine,
             io.balsa.testing,
-            io.balsa.transaction;
+            io.balsa.transaction,
+            io.balsa.typed;
     exports io.balsa.raft.internal.client.engine to
             io.balsa.cap,
             io.balsa.lock,
@@ -70,6 +73,10 @@ module io.balsa.raft {
     exports io.balsa.raft.internal.core to
             io.balsa.simulation,
             io.balsa.statemachine;
+    exports io.balsa.raft.internal.group.layer to
+            io.balsa.simulation,
+            io.balsa.testing,
+            io.balsa.typed;
     exports io.balsa.raft.internal.group.metrics to
             io.balsa.spring,
             io.balsa.statemachine,
@@ -143,7 +150,8 @@ module io.balsa.raft {
             io.balsa.spring,
             io.balsa.statemachine,
             io.balsa.testing,
-            io.balsa.transaction;
+            io.balsa.transaction,
+            io.balsa.typed;
     exports io.balsa.raft.internal.port.storage to
             io.balsa.simulation,
             io.balsa.spring,

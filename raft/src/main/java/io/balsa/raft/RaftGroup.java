@@ -9,6 +9,7 @@ import io.balsa.raft.internal.group.GroupFacts;
 import io.balsa.raft.internal.group.RunningMember;
 import io.balsa.raft.internal.group.SoleGroup;
 import io.balsa.raft.internal.group.calls.GroupCalls;
+import io.balsa.raft.internal.group.layer.StateLayerAccess;
 import io.balsa.raft.internal.group.replica.LeaderListeners;
 import io.balsa.raft.internal.group.replica.Replica;
 import io.balsa.raft.internal.group.settings.GroupSettings;
@@ -48,6 +49,10 @@ import java.util.function.Supplier;
  * @param <M> the type of the state
  */
 public final class RaftGroup<M> implements AutoCloseable {
+    static {
+        StateLayerAccess.register(group -> group.member.layer());
+    }
+
     private final RunningMember<M> member;
     private final RaftNode node;
     private final GroupCalls calls;

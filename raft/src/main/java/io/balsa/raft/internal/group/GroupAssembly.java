@@ -4,8 +4,11 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.assembly.OpenParts;
+import io.balsa.raft.internal.base.logging.FallibleTask;
 import io.balsa.raft.internal.group.calls.GroupCalls;
 import io.balsa.raft.internal.group.calls.GroupPort;
+import io.balsa.raft.internal.group.layer.LayerMember;
+import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.news.GroupPeers;
 import io.balsa.raft.internal.group.reads.ConcurrentReads;
 import io.balsa.raft.internal.group.reads.FunctionReads;
@@ -32,6 +35,7 @@ import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.CloseBudget;
 import io.balsa.raft.internal.state.hosted.Divergence;
 import io.balsa.raft.internal.state.hosted.HostHeartbeats;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientResponse;
 import java.io.IOException;
@@ -48,6 +52,9 @@ import java.util.function.UnaryOperator;
 public final class GroupAssembly<M> {
     /** A quick state is applied on the thread that also sends heartbeats. */
     private static final Duration MAX_QUICK_HOLD = Duration.ofMillis(100);
+
+    /** The application can't shorten a layer's digest, which takes as long as the pause for a snapshot. */
+    private static final Duration MAX_LAYER_HOLD = Duration.ofMinutes(1);
 
     private final GroupSettings description;
     private final GroupPort port;
@@ -90,7 +97,7 @@ public final class GroupAssembly<M> {
                         directory,
                         LocalReplica.balsaVersion() + " with application version " + description.applicationVersion
                                 + (replica.store().isPresent() ? " on disk" : " in memory"),
-                        description.hasQuickState ? MAX_QUICK_HOLD : LocalReplica.MAX_HOLD,
+                        maxHold(description, replica),
                         description.wayOut()),
                 replica::verifiable);
         if (replica.store().isEmpty()) {
@@ -100,6 +107,13 @@ public final class GroupAssembly<M> {
         this.machine = new GroupMachine(name, description, replica, queries, leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
+    }
+
+    private static Duration maxHold(GroupSettings description, Replica<?> replica) {
+        if (description.hasQuickState) {
+            return MAX_QUICK_HOLD;
+        }
+        return replica.layer().isPresent() ? MAX_LAYER_HOLD : LocalReplica.MAX_HOLD;
     }
 
     private Optional<String> divergence() {
@@ -193,7 +207,9 @@ public final class GroupAssembly<M> {
                 Verifier.start(node, verified, peers.transports().memberMessages(), group, new GroupMarkers(node)));
         RaftService service = hosting.apply(verifier.before(node));
         Optional<CommandValidation> validation = validationBefore(service, options);
+        Optional<LayerMember> layered = replica.layer().map(layer -> begin(layer, node, peers));
         node.followLeadership((bound, token) -> {
+            layered.ifPresent(member -> member.leadershipChanged(bound));
             // The calls come first, so that they know a token before a listener gets it.
             calls.leadershipChanged(validation.isPresent() ? validation.get().leadershipChanged(bound) : bound, token);
             leaders.leadershipChanged(token);
@@ -226,6 +242,19 @@ public final class GroupAssembly<M> {
                 });
     }
 
+    private LayerMember begin(StateLayer layer, RaftNode node, GroupPeers peers) {
+        LayerMember member = new LayerMember(
+                name, group, node, replica::layered, peers.transports().memberMessages());
+        String task = "schema of " + group;
+        parts.keep("layer", () -> {
+            layer.close();
+            port.monitor().services().unregister(FallibleTask.PREFIX + task);
+        });
+        port.monitor().watch(task, layer);
+        layer.begin(member);
+        return member;
+    }
+
     private Optional<ConcurrentReads<M>> concurrentReads(RaftOptions options) {
         if (!machine.allowsConcurrentReads()) {
             return Optional.empty();
@@ -249,11 +278,21 @@ public final class GroupAssembly<M> {
     }
 
     private Optional<CommandValidation> validationBefore(RaftService service, RaftOptions options) {
-        return description.validator.map(validator -> parts.keep(
+        Optional<StateLayer> layer = replica.layer();
+        if (layer.isEmpty() && description.validator.isEmpty()) {
+            return Optional.empty();
+        }
+        Consumer<byte[]> validator = command -> {
+            layer.ifPresent(present -> present.validate(command));
+            description.validator.ifPresent(own -> own.accept(group, command));
+        };
+        return Optional.of(parts.keep(
                 "validator",
                 CommandValidation.before(
                         service,
-                        command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
+                        command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(command)),
+                        payload -> layer.flatMap(
+                                present -> present.admit(() -> SessionCommand.applicationCommand(payload))),
                         options,
                         port.states().newSlot(),
                         activities.probe())));

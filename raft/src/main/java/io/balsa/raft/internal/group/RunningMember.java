@@ -4,6 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.group.calls.GroupCalls;
+import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.news.ApplicationVersions;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.group.replica.LeaderListeners;
@@ -91,6 +92,10 @@ public final class RunningMember<M> {
 
     public LeaderListeners leaders() {
         return leaders;
+    }
+
+    public Optional<StateLayer> layer() {
+        return replica.layer();
     }
 
     public Duration requestTimeout() {

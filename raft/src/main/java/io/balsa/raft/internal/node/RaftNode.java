@@ -18,6 +18,7 @@ import io.balsa.raft.internal.node.lifecycle.NodeLife;
 import io.balsa.raft.internal.node.membership.MemberMetadata;
 import io.balsa.raft.internal.node.membership.MembershipWatch;
 import io.balsa.raft.internal.node.snapshots.SnapshotBudget;
+import io.balsa.raft.internal.node.snapshots.SnapshotWriter;
 import io.balsa.raft.internal.platform.pools.RetryingExecutor;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.port.ClientRequest;
@@ -224,6 +225,12 @@ public final class RaftNode implements RaftService, HealthView.Node, AutoCloseab
      */
     public CompletableFuture<ClientResponse> transferLeadership(Optional<NodeId> target) {
         return requests.onExecutor(0, new ClientRequest.TransferLeadership(target));
+    }
+
+    /** See {@link SnapshotWriter#compactThrough}. */
+    public void compactThrough(long snapshotIndex, long compactedIndex) {
+        machinery.snapshotWriter.ifPresent(
+                writer -> writer.compactThrough(snapshotIndex, compactedIndex, machinery.applier::lastApplied));
     }
 
     /**

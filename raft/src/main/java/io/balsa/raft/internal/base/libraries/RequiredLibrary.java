@@ -9,7 +9,11 @@ import java.net.URL;
  */
 public enum RequiredLibrary {
     PROTOBUF("com.google.protobuf:protobuf-java", "com/google/protobuf/ByteString.class", "3.25, or 4.27.4 or later"),
-    AGRONA("org.agrona:agrona", "org/agrona/BitUtil.class", "1.15.1 or later");
+    AGRONA("org.agrona:agrona", "org/agrona/BitUtil.class", "1.15.1 or later"),
+    CBOR(
+            "tools.jackson.dataformat:jackson-dataformat-cbor",
+            "tools/jackson/dataformat/cbor/CBORFactory.class",
+            "3.1 or later, and the same as tools.jackson.core:jackson-core");
 
     private final String artifact;
     /** A file that all versions of the library have. */

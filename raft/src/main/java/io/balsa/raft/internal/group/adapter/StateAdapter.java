@@ -6,6 +6,8 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.SharedStoreException;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.Written;
+import io.balsa.raft.internal.group.layer.StateLayer;
+import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.state.hosted.SnapshotTarget;
 import io.balsa.raft.internal.state.spill.HeldBytes;
@@ -62,6 +64,11 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
     /** The present state. After {@link #restore} it is another object. */
     public M state() {
         return state;
+    }
+
+    /** Present if a library supplies the states for the application. */
+    public Optional<StateLayer> layer() {
+        return newState instanceof StateLayer layer ? Optional.of(layer) : Optional.empty();
     }
 
     long index() {
@@ -236,7 +243,7 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
     }
 
     static IOException notWritten(Throwable failure) {
-        return new IOException("the state could not be written: " + failure, failure);
+        return new IOException("the state could not be written: " + StateLayerException.describe(failure), failure);
     }
 
     /** Reads a snapshot at the current index into another object. */
@@ -292,7 +299,7 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
         try {
             fresh.readState(data);
             refuseRest(data);
-        } catch (OutOfMemoryError failure) {
+        } catch (OutOfMemoryError | StateLayerException failure) {
             throw failure;
         } catch (IOException | RuntimeException | Error failure) {
             if (watched.hasFailed()) {
@@ -308,6 +315,10 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
 
     /** Whether the state overrides {@code advance}, and gets that call after a restore. */
     private boolean mayKeepTime() {
+        if (layer().isPresent()) {
+            // Its snapshot has every field, including one with the time.
+            return false;
+        }
         try {
             Method advance = state.getClass().getMethod("advance", long.class, long.class);
             return advance.getDeclaringClass() != ReplicatedState.class && !(state instanceof CopyOnWriteState);

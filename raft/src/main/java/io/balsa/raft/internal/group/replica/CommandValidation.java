@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.group.replica;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.health.ValidatorProbe;
 import io.balsa.raft.internal.platform.threads.Task;
 import io.balsa.raft.internal.platform.threads.TaskSlot;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +45,7 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
     private final Log logger = Log.ofReplica(CommandValidation.class);
     private final RaftService node;
     private final Consumer<byte[]> validator;
+    private final Function<byte[], Optional<ClientResponse>> gate;
     private final RaftOptions options;
     private final TaskSlot slot;
     private final ValidatorProbe probes;
@@ -65,17 +68,29 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
     private Pending current;
 
     private CommandValidation(
-            RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
+            RaftService node,
+            Consumer<byte[]> validator,
+            Function<byte[], Optional<ClientResponse>> gate,
+            RaftOptions options,
+            TaskSlot slot,
+            ValidatorProbe probes) {
         this.node = node;
         this.validator = validator;
+        this.gate = gate;
         this.options = options;
         this.slot = slot;
         this.probes = probes;
     }
 
+    /** @param gate gets each valid command, may block, and returns a response to keep the command from the node */
     public static CommandValidation before(
-            RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
-        CommandValidation validation = new CommandValidation(node, validator, options, slot, probes);
+            RaftService node,
+            Consumer<byte[]> validator,
+            Function<byte[], Optional<ClientResponse>> gate,
+            RaftOptions options,
+            TaskSlot slot,
+            ValidatorProbe probes) {
+        CommandValidation validation = new CommandValidation(node, validator, gate, options, slot, probes);
         slot.start(validation, failure -> validation.logger.error("commands can't be validated any more", failure));
         probes.attach((payload, leaderNanos) -> {
             validation.nextProbe.set(new Probe(payload, leaderNanos));
@@ -157,6 +172,9 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
             slowCommand = payload;
             slowRejection = rejection;
         }
+        if (rejection.isEmpty()) {
+            rejection = gate.apply(payload);
+        }
         synchronized (this) {
             current = null;
         }
@@ -197,7 +215,8 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
             return Optional.empty();
         } catch (Throwable failure) {
             // A poison command may cause an error too, such as a stack overflow.
-            return Optional.of(new ClientResponse.Invalid("the validator rejected it: " + failure));
+            return Optional.of(
+                    new ClientResponse.Invalid("the validator rejected it: " + StateLayerException.describe(failure)));
         }
     }
 

@@ -9,6 +9,7 @@ import io.balsa.raft.internal.group.adapter.LastSnapshot;
 import io.balsa.raft.internal.group.adapter.StateAdapter;
 import io.balsa.raft.internal.group.adapter.UnreadableStateException;
 import io.balsa.raft.internal.group.adapter.WatchedInput;
+import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.group.settings.GroupSettings;
 import io.balsa.raft.internal.group.verify.LocalReplica;
 import io.balsa.raft.internal.health.Activities;
@@ -331,6 +332,9 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
     /** Describes the failure. Every member has the same entry, and applies it again after each start. */
     private String describe(LogEntry entry, Throwable failure) {
         String state = replica.stateType().getSimpleName();
+        if (failure instanceof StateLayerException) {
+            return state + " failed at index " + entry.index() + ": " + failure.getMessage();
+        }
         return entry.type() == EntryType.COMMAND
                 ? state + " failed on the command at index " + entry.index() + ", of " + entry.payload().length
                         + " bytes, with " + failure

@@ -107,7 +107,7 @@ public final class GroupQueries<M> implements RaftService {
         Supplier<RunningQuery> start = () -> new RunningQuery(response, timer);
         CompletableFuture<ClientResponse> served = replica.hasOwnQueries()
                 ? running.reporting(read.query(), start, () -> next.submit(read))
-                : serve(read, state -> ask(state, read.query(), start));
+                : serve(read, state -> ask(replica.servantOf(state), read.query(), start));
         CompletableFuture<?> unused =
                 served.whenComplete((result, failure) -> Futures.complete(response, result, failure));
         return response;

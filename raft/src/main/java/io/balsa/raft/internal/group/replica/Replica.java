@@ -5,6 +5,8 @@ import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.group.adapter.StateAdapter;
 import io.balsa.raft.internal.group.adapter.StreamedSnapshot;
+import io.balsa.raft.internal.group.layer.LayeredState;
+import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.settings.GroupSettings;
 import io.balsa.raft.internal.group.verify.StoreDigest;
 import io.balsa.raft.internal.state.hosted.HostedMachine;
@@ -45,11 +47,32 @@ public record Replica<M>(
     /**
      * Creates the replica of a state in memory.
      *
-     * @param newState returns a new, empty state at each call
+     * @param newState returns a new, empty state at each call. If it is a {@link StateLayer}, functions read the
+     *     application's object instead, and the layer's module gives the group that type
      */
+    @SuppressWarnings("unchecked")
     public static <M extends ReplicatedState> Replica<M> of(Supplier<? extends M> newState) {
         StateAdapter<M> machine = new StateAdapter<>(newState);
-        return new Replica<>(machine::state, machine, new GroupSessions(), Optional.empty(), false);
+        Supplier<?> state = machine.layer().isPresent() ? () -> layered(machine).value() : machine::state;
+        return new Replica<>((Supplier<M>) state, machine, new GroupSessions(), Optional.empty(), false);
+    }
+
+    private static LayeredState layered(StateMachine machine) {
+        return (LayeredState) ((StateAdapter<?>) machine).state();
+    }
+
+    public Optional<StateLayer> layer() {
+        return machine instanceof StateAdapter<?> adapter ? adapter.layer() : Optional.empty();
+    }
+
+    /** The current state of a replica that has a {@link #layer}. */
+    public LayeredState layered() {
+        return layered(machine);
+    }
+
+    /** The object that may serve queries and digests for the current state: that state, or its wrapper. */
+    Object servantOf(M current) {
+        return layer().isPresent() ? layered() : current;
     }
 
     /**
@@ -94,7 +117,7 @@ public record Replica<M>(
 
     /** Writes another object of a state in memory as a snapshot that this replica can restore. */
     public void writeSnapshotOf(M loaded, OutputStream output) throws IOException {
-        if (machine instanceof StateAdapter<?> adapter && adapter.state() == state.get()) {
+        if (machine instanceof StateAdapter<?> adapter && adapter.state() == servantOf(state.get())) {
             adapter.write((ReplicatedState) loaded, new DataOutputStream(output));
         } else {
             try (StateMachine.Snapshot snapshot = ((StateMachine) loaded).cutSnapshot()) {
@@ -162,7 +185,7 @@ public record Replica<M>(
                 throw new IllegalStateException("the store is closed");
             });
         }
-        if (!(current instanceof Verifiable verifiable)) {
+        if (!(servantOf(current) instanceof Verifiable verifiable)) {
             return Optional.empty();
         }
         return Optional.of(

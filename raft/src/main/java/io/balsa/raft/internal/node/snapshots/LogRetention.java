@@ -140,6 +140,13 @@ public final class LogRetention {
         return Optional.of(new Input.SnapshotTaken(latest, below, true));
     }
 
+    /** Deletes the log up to an index. Empty if there is no snapshot, or it was received and is not installed yet. */
+    Optional<Input.SnapshotTaken> cutThrough(long index, long appliedIndex) {
+        return Optional.ofNullable(snapshot)
+                .filter(latest -> latest.index() <= appliedIndex)
+                .map(latest -> new Input.SnapshotTaken(latest, index + 1, false));
+    }
+
     /** The index below which the host has no space for entries. */
     public long trimmedBelow() {
         return trimmedBelow;

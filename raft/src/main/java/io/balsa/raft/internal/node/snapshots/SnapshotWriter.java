@@ -110,6 +110,16 @@ public final class SnapshotWriter implements Task {
                 .thenRun(() -> retention.trim(appliedIndex.getAsLong()).ifPresent(reports::add));
     }
 
+    /**
+     * Asks for a snapshot with the entries up to one index, and then deletes the log up to another, which is no larger.
+     * The core keeps entries that a follower is about to receive. From any thread.
+     */
+    public void compactThrough(long snapshotIndex, long compactedIndex, LongSupplier appliedIndex) {
+        CompletableFuture<?> unused = request(snapshotIndex).thenRun(() -> retention
+                .cutThrough(compactedIndex, appliedIndex.getAsLong())
+                .ifPresent(reports::add));
+    }
+
     private void settleRequests() {
         if (stopping) {
             requests.fail(new IllegalStateException("no snapshot was taken: the node has stopped"));

@@ -7,6 +7,7 @@ import io.balsa.raft.internal.health.ValidatorProbe;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientResponse;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -24,6 +25,7 @@ class CommandValidationRaceTest extends RaceTest {
                     return CompletableFuture.completedFuture(applied);
                 },
                 bytes -> {},
+                bytes -> Optional.empty(),
                 RaftOptions.DEFAULT,
                 new StateSlot(Runnable::run, null),
                 new ValidatorProbe());

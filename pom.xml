@@ -37,6 +37,7 @@
     <module>integrations/bom</module>
     <module>verification/test-rules</module>
     <module>raft</module>
+    <module>typed</module>
     <module>statemachine</module>
     <module>verification/fuzz</module>
     <module>backends</module>
@@ -75,6 +76,8 @@
       runtime. See https://protobuf.dev/support/cross-version-runtime-guarantee.
     -->
     <protoc.version>3.25.9</protoc.version>
+    <!-- The streaming API and CBOR, for typed states. -->
+    <jackson3.version>3.3.0</jackson3.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Logback and Micrometer in the lines of Spring Boot 3.5, for the libraries. The server has newer ones. -->
     <logback.version>1.5.38</logback.version>
@@ -197,6 +200,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-typed</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -61,6 +61,21 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-cap</artifactId>
     </dependency>
+    <!-- For programs that have the jar on their class path. Only the module path needs databind. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-typed</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-transaction</artifactId>

@@ -30,6 +30,7 @@ class ModulesArchitectureTest {
     @ValueSource(
             strings = {
                 "raft",
+                "typed",
                 "statemachine",
                 "backends",
                 "lock",

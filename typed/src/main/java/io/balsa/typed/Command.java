@@ -1,0 +1,21 @@
+package io.balsa.typed;
+
+/**
+ * A change of a replicated state. Implement it with a record, whose components are the arguments. Every member applies
+ * its own copy of the record, in the same order.
+ *
+ * @param <S> the class of the state
+ * @param <R> the type of the result; {@code Void} for none
+ */
+public interface Command<S, R> {
+    /**
+     * Changes the state. It must be deterministic, so it may not use a clock, random numbers, the order of a {@code
+     * HashMap}, files or other services. A later build must give a command the same meaning, since the log is replayed.
+     *
+     * <p>Any exception but a {@link RejectedException} halts the member, and so all members.
+     *
+     * @return the result, of which the caller gets a copy. So it may be a part of the state
+     * @throws RejectedException to refuse the command. Throw it before you change anything, since nothing is undone
+     */
+    R apply(S state);
+}

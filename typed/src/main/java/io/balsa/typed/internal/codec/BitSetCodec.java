@@ -1,0 +1,32 @@
+package io.balsa.typed.internal.codec;
+
+import java.util.BitSet;
+import java.util.random.RandomGenerator;
+
+/** A {@link BitSet}, as its bytes. */
+final class BitSetCodec extends MutableCodec {
+    BitSetCodec() {
+        super("BitSet");
+    }
+
+    @Override
+    void putContent(Object value, Object initial, ValueWriter out) {
+        if (value.getClass() != BitSet.class) {
+            throw new UnfitValueException("it holds a subclass of BitSet");
+        }
+        out.to.writeBinary(((BitSet) value).toByteArray());
+    }
+
+    @Override
+    Object getContent(Object target, ValueReader in) {
+        BitSet bits = target == null ? new BitSet() : (BitSet) target;
+        bits.clear();
+        bits.or(BitSet.valueOf(ScalarCodecs.readBytes(in)));
+        return in.end(in.begin(bits), bits);
+    }
+
+    @Override
+    Object sample(RandomGenerator random, int depth) {
+        return BitSet.valueOf(new long[] {random.nextInt(16)});
+    }
+}

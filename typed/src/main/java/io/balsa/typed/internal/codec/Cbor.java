@@ -1,0 +1,74 @@
+package io.balsa.typed.internal.codec;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.dataformat.cbor.CBORWriteFeature;
+
+/** Jackson's streaming API, with settings that no default of the application or of a later Jackson changes. */
+public final class Cbor {
+    /** How deep values may be nested. Codecs recurse, and this many levels fit a thread's stack many times. */
+    public static final int MAX_DEPTH = 500;
+
+    /** A level takes two arrays if its type is sealed. Codecs count for themselves, except in what they skip. */
+    private static final int MAX_NESTING = 3 * MAX_DEPTH + 10;
+
+    private static final int MAX_NAME_CHARS = 65_535;
+
+    /** Strings have no limit, since whatever was written must be readable. A message bounds its own by its size. */
+    private static final CBORFactory FACTORY = CBORFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_NESTING)
+                    .maxNameLength(MAX_NAME_CHARS)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxDocumentLength(-1)
+                    .maxTokenCount(-1)
+                    .build())
+            .streamWriteConstraints(StreamWriteConstraints.builder()
+                    .maxNestingDepth(MAX_NESTING)
+                    .build())
+            .disable(CBORWriteFeature.WRITE_MINIMAL_DOUBLES)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+            .build();
+
+    private Cbor() {}
+
+    /** Writes and reads a value, which throws a {@link LinkageError} if Jackson's jars are missing or don't match. */
+    public static void requireWorking() {
+        try (JsonParser from = parser(bytes(to -> to.writeString("")))) {
+            from.nextToken();
+        }
+    }
+
+    public static void write(OutputStream output, Consumer<JsonGenerator> content) {
+        try (JsonGenerator to = FACTORY.createGenerator(ObjectWriteContext.empty(), output)) {
+            content.accept(to);
+        }
+    }
+
+    public static byte[] bytes(Consumer<JsonGenerator> content) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream(0);
+        write(output, content);
+        return output.toByteArray();
+    }
+
+    public static JsonParser parser(byte[] bytes) {
+        return FACTORY.createParser(ObjectReadContext.empty(), bytes);
+    }
+
+    public static JsonParser parser(InputStream input) {
+        return FACTORY.createParser(ObjectReadContext.empty(), input);
+    }
+}

@@ -1,0 +1,162 @@
+package io.balsa.typed.internal.codec;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.Stack;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.Vector;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * The collections and maps that a snapshot can restore. A message names no kind, so its reader makes the first one that
+ * fits the declared type. Those keep their order, which is then the same on all members.
+ */
+enum CollectionKind {
+    ARRAY_LIST(1, ArrayList.class),
+    LINKED_HASH_SET(2, LinkedHashSet.class),
+    LINKED_HASH_MAP(3, LinkedHashMap.class),
+    TREE_SET(4, TreeSet.class),
+    TREE_MAP(5, TreeMap.class),
+    LINKED_LIST(6, LinkedList.class),
+    ARRAY_DEQUE(7, ArrayDeque.class),
+    PRIORITY_QUEUE(8, PriorityQueue.class),
+    ENUM_MAP(9, EnumMap.class),
+    ENUM_SET(10, EnumSet.class),
+    SKIP_LIST_SET(11, ConcurrentSkipListSet.class),
+    SKIP_LIST_MAP(12, ConcurrentSkipListMap.class),
+    CONCURRENT_QUEUE(13, ConcurrentLinkedQueue.class),
+    CONCURRENT_DEQUE(14, ConcurrentLinkedDeque.class),
+    COPY_ON_WRITE_LIST(15, CopyOnWriteArrayList.class),
+    VECTOR(16, Vector.class),
+    STACK(17, Stack.class),
+    HASH_SET(18, HashSet.class),
+    HASH_MAP(19, HashMap.class),
+    CONCURRENT_HASH_MAP(20, ConcurrentHashMap.class),
+    /** The list of {@code Arrays.asList}, whose size is fixed. */
+    ARRAY_AS_LIST(21, Arrays.asList().getClass()),
+    IMMUTABLE_LIST(22, List.class),
+    IMMUTABLE_SET(23, Set.class),
+    IMMUTABLE_MAP(24, Map.class);
+
+    private static final List<CollectionKind> ALL = List.of(values());
+    private static final Map<Class<?>, CollectionKind> BY_CLASS = new HashMap<>();
+
+    static {
+        ALL.forEach(kind -> BY_CLASS.put(kind.type, kind));
+        IMMUTABLE_LIST.covers(List.of(), List.of(1), Collections.emptyList(), Collections.singletonList(1));
+        IMMUTABLE_SET.covers(Set.of(), Set.of(1), Collections.emptySet(), Collections.singleton(1));
+        IMMUTABLE_MAP.covers(Map.of(), Map.of(1, 1), Collections.emptyMap(), Collections.singletonMap(1, 1));
+    }
+
+    /** Its number in snapshots, which is its position counted from 1. It never changes. */
+    final int code;
+
+    final Class<?> type;
+
+    CollectionKind(int code, Class<?> type) {
+        this.code = code;
+        this.type = type;
+    }
+
+    private void covers(Object... samples) {
+        for (Object sample : samples) {
+            BY_CLASS.put(sample.getClass(), this);
+        }
+    }
+
+    /** Null for a view, a subclass, or a class that is not listed. */
+    static CollectionKind ofClass(Class<?> type) {
+        return EnumSet.class.isAssignableFrom(type) ? ENUM_SET : BY_CLASS.get(type);
+    }
+
+    static CollectionKind ofCode(int code) {
+        return ALL.get(code - 1);
+    }
+
+    /** The kind that messages use for a declared type. */
+    static Optional<CollectionKind> firstFor(Class<?> declared) {
+        return ALL.stream().filter(kind -> declared.isAssignableFrom(kind.type)).findFirst();
+    }
+
+    boolean isImmutable() {
+        return this == IMMUTABLE_LIST || this == IMMUTABLE_SET || this == IMMUTABLE_MAP;
+    }
+
+    /** Whether equal collections may iterate in different orders. */
+    boolean isHashed() {
+        return this == HASH_SET
+                || this == HASH_MAP
+                || this == CONCURRENT_HASH_MAP
+                || this == IMMUTABLE_SET
+                || this == IMMUTABLE_MAP;
+    }
+
+    /** Creates an empty collection. For an immutable kind, it collects the content for {@link #complete}. */
+    @SuppressWarnings({"unchecked", "rawtypes", "JdkObsolete"}) // The application has chosen these classes.
+    Object create(Class keyType) {
+        return switch (this) {
+            case ARRAY_LIST, ARRAY_AS_LIST, IMMUTABLE_LIST -> new ArrayList<>();
+            case LINKED_HASH_SET -> new LinkedHashSet<>();
+            case LINKED_HASH_MAP -> new LinkedHashMap<>();
+            case TREE_SET -> new TreeSet<>();
+            case TREE_MAP -> new TreeMap<>();
+            case LINKED_LIST -> new LinkedList<>();
+            case ARRAY_DEQUE -> new ArrayDeque<>();
+            case PRIORITY_QUEUE -> new PriorityQueue<>();
+            case ENUM_MAP -> new EnumMap<>(keyType);
+            case ENUM_SET -> EnumSet.noneOf(keyType);
+            case SKIP_LIST_SET -> new ConcurrentSkipListSet<>();
+            case SKIP_LIST_MAP -> new ConcurrentSkipListMap<>();
+            case CONCURRENT_QUEUE -> new ConcurrentLinkedQueue<>();
+            case CONCURRENT_DEQUE -> new ConcurrentLinkedDeque<>();
+            case COPY_ON_WRITE_LIST -> new CopyOnWriteArrayList<>();
+            case VECTOR -> new Vector<>();
+            case STACK -> new Stack<>();
+            case HASH_SET, IMMUTABLE_SET -> new HashSet<>();
+            case HASH_MAP, IMMUTABLE_MAP -> new HashMap<>();
+            case CONCURRENT_HASH_MAP -> new ConcurrentHashMap<>();
+        };
+    }
+
+    /** Turns what {@link #create} has returned into this kind. The copies accept null, as some of the originals do. */
+    Object complete(Object filled) {
+        if (this == IMMUTABLE_LIST) {
+            List<?> list = (List<?>) filled;
+            return list.contains(null) ? list.stream().toList() : List.copyOf(list);
+        }
+        if (this == IMMUTABLE_SET) {
+            Collection<?> set = (Collection<?>) filled;
+            return set.contains(null) ? Collections.singleton(null) : Set.copyOf(set);
+        }
+        if (this == IMMUTABLE_MAP) {
+            Map<?, ?> map = (Map<?, ?>) filled;
+            if (map.size() != 1) {
+                return Map.copyOf(map);
+            }
+            Map.Entry<?, ?> only = map.entrySet().iterator().next();
+            return Collections.singletonMap(only.getKey(), only.getValue());
+        }
+        return filled;
+    }
+}

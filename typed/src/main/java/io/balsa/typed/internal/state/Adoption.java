@@ -1,0 +1,62 @@
+package io.balsa.typed.internal.state;
+
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.Codec;
+import io.balsa.typed.internal.codec.TypeUse;
+import io.balsa.typed.internal.codec.TypeWalk;
+import io.balsa.typed.internal.codec.ValueReader;
+import io.balsa.typed.internal.codec.ValueWriter;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import tools.jackson.core.JsonParser;
+
+/**
+ * The command by which a group takes another schema. Only a leader appends it, and no client can send it. The names of
+ * these components are its stored format.
+ *
+ * @param base the fingerprint of the schema that it replaces. On any other, it has no effect
+ * @param initial the values of added fields by their lines, so that no later build's constructor changes a replay. The
+ *     first adoption has the whole state, under {@link #WHOLE_STATE}
+ */
+record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
+    static final String WHOLE_STATE = "";
+
+    /** In CBOR, the array {@code [version, null]}. The deflated record follows, since an initial state may be large. */
+    private static final byte[] HEADER = {(byte) 0x82, CallFormat.VERSION, (byte) 0xF6};
+
+    private static final Codec CODEC = new TypeWalk().of(TypeUse.of(Adoption.class));
+
+    static boolean isIn(byte[] command) {
+        return command.length > HEADER.length && Arrays.equals(command, 0, HEADER.length, HEADER, 0, HEADER.length);
+    }
+
+    byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.writeBytes(HEADER);
+        try (OutputStream deflated = new DeflaterOutputStream(bytes)) {
+            Cbor.write(deflated, to -> CODEC.write(this, ValueWriter.ofMessage(to)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static Adoption decode(byte[] command) {
+        try (InputStream inflated = new InflaterInputStream(
+                        new ByteArrayInputStream(command, HEADER.length, command.length - HEADER.length));
+                JsonParser from = Cbor.parser(inflated)) {
+            return (Adoption) CODEC.readNext(ValueReader.ofRequest(from, _ -> true));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

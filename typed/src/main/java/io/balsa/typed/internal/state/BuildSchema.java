@@ -1,0 +1,188 @@
+package io.balsa.typed.internal.state;
+
+import io.balsa.raft.internal.group.layer.StateLayerException;
+import io.balsa.typed.Command;
+import io.balsa.typed.Query;
+import io.balsa.typed.Timed;
+import io.balsa.typed.internal.codec.ClassCodec;
+import io.balsa.typed.internal.codec.Codec;
+import io.balsa.typed.internal.codec.Codec.Component;
+import io.balsa.typed.internal.codec.RecordCodec;
+import io.balsa.typed.internal.codec.SchemaLine;
+import io.balsa.typed.internal.codec.TypeUse;
+import io.balsa.typed.internal.codec.TypeWalk;
+import io.balsa.typed.internal.codec.UnfitValueException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The types of a state and its calls, as this build declares them. Immutable.
+ *
+ * @param <S> the class of the state
+ */
+public final class BuildSchema<S> {
+    private final Supplier<? extends S> newState;
+    private final List<Class<?>> declaredCalls;
+    private final Class<?> stateType;
+    private final ClassCodec state;
+    private final List<CallType> calls;
+    private final CallFormat format;
+
+    /** The state gets the time once the group has this line. Every build knows it, so a state may stop needing time. */
+    private final SchemaLine timed;
+
+    /** All that can be reached from the state and the commands, retired or not. Queries are not stored. */
+    private final Set<Component> stored;
+
+    private final Map<String, SchemaLine> known;
+    private final GroupSchema offered;
+    private final GroupSchema ofState;
+
+    /** @throws UnfitValueException if a type would not come back exactly */
+    public BuildSchema(Supplier<? extends S> newState, List<Class<?>> declaredCalls) {
+        this.newState = newState;
+        this.declaredCalls = declaredCalls;
+        S sample = Objects.requireNonNull(newState.get(), "the supplier of the state returned null");
+        TypeWalk walk = new TypeWalk();
+        stateType = sample.getClass();
+        state = walk.ofState(stateType, newState);
+        timed = walk.line(state.name() + " is timed");
+        calls = declaredCalls.stream()
+                .flatMap(declared -> TypeUse.of(declared).leaves().stream())
+                .map(TypeUse::raw)
+                .distinct()
+                .sorted(Comparator.comparing(Class::getName))
+                .map(call -> callType(walk, call))
+                .toList();
+        walk.finish();
+        format = new CallFormat(calls);
+        List<Component> roots = new ArrayList<>(
+                List.of(new Component(null, state, false), new Component(timed, null, !(sample instanceof Timed))));
+        ofState = new GroupSchema(linesOf(Codec.closureOf(roots, _ -> true)));
+        calls.stream().filter(CallType::isCommand).forEach(command -> roots.addAll(command.components()));
+        stored = Codec.closureOf(roots, _ -> true);
+        known = linesOf(stored).stream().collect(Collectors.toUnmodifiableMap(SchemaLine::text, Function.identity()));
+        offered = new GroupSchema(linesOf(Codec.closureOf(roots, component -> !component.isRetired())));
+    }
+
+    private CallType callType(TypeWalk walk, Class<?> type) {
+        boolean isCommand = Command.class.isAssignableFrom(type);
+        if (!type.isRecord() || isCommand == Query.class.isAssignableFrom(type)) {
+            throw new UnfitValueException(type.getName()
+                    + " must be a record that is either a Command or a Query, or a sealed interface of such records");
+        }
+        try {
+            TypeUse declared = TypeUse.of(type).as(isCommand ? Command.class : Query.class);
+            if (!declared.argument(0).raw().isAssignableFrom(stateType)) {
+                throw new UnfitValueException("it is for the state "
+                        + declared.argument(0).raw().getSimpleName() + ", and not for " + stateType.getSimpleName());
+            }
+            Codec codec = walk.of(TypeUse.of(type));
+            Codec result = resultOf(walk, type, declared.argument(1));
+            SchemaLine line = walk.line(codec.name() + " returns " + result.name());
+            return new CallType(type, isCommand, line, codec, result, TypeWalk.isRetired(type));
+        } catch (UnfitValueException unfit) {
+            throw unfit.in(type.getSimpleName());
+        }
+    }
+
+    private static Codec resultOf(TypeWalk walk, Class<?> call, TypeUse result) {
+        try {
+            return walk.of(result);
+        } catch (UnfitValueException unfit) {
+            throw unfit.in("the result of " + call.getSimpleName());
+        }
+    }
+
+    private static List<SchemaLine> linesOf(Set<Component> components) {
+        return components.stream()
+                .map(Component::line)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    public S newState() {
+        return newState.get();
+    }
+
+    public Class<?> stateType() {
+        return stateType;
+    }
+
+    /** The classes that the application has named. */
+    public List<Class<?>> declaredCalls() {
+        return declaredCalls;
+    }
+
+    /** The commands and queries, in the order of their class names. */
+    public List<CallType> calls() {
+        return calls;
+    }
+
+    public CallFormat format() {
+        return format;
+    }
+
+    /** The schema that this build wants its group to have: all that it knows, except what is retired. */
+    public GroupSchema offered() {
+        return offered;
+    }
+
+    ClassCodec state() {
+        return state;
+    }
+
+    boolean givesTime(GroupSchema schema) {
+        return schema.test(timed);
+    }
+
+    /**
+     * Whether a group should adopt this build's schema without delay. One that only lacks commands waits for their
+     * first use, so that a rollback stays possible until then.
+     */
+    public boolean isDueFrom(GroupSchema schema) {
+        return ofState.tellsApart(schema, offered) || !schema.isWithin(offered);
+    }
+
+    /** The codecs of one kind that the state and the commands use. */
+    <C extends Codec> Stream<C> codecs(Class<C> kind) {
+        return stored.stream()
+                .map(Component::codec)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .distinct();
+    }
+
+    /**
+     * The whole check of compatibility: this build must know each line of the group's schema.
+     *
+     * @throws StateLayerException with the lines that it lacks
+     */
+    GroupSchema resolve(List<String> lines) {
+        List<String> lacking =
+                lines.stream().filter(line -> !known.containsKey(line)).toList();
+        if (!lacking.isEmpty()) {
+            throw new StateLayerException(
+                    "this build of " + stateType.getSimpleName() + " lacks '" + String.join("', '", lacking)
+                            + "', which the group's schema has. The data is unchanged. Start a build that has it."
+                            + " To rename something, keep its former name with @StoredAs."
+                            + " To remove or retype it, mark it @Retired in one build, and delete it in the next",
+                    null);
+        }
+        return new GroupSchema(lines.stream().map(known::get).toList());
+    }
+
+    /** Fails a start that could read the snapshot, but not the records in later commands of the group's schema. */
+    void requireOptionalAdditions(GroupSchema schema) {
+        codecs(RecordCodec.class).forEach(codec -> codec.requireOptional(schema));
+    }
+}

@@ -1,0 +1,190 @@
+package io.balsa.typed.internal.state;
+
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.client.Futures;
+import io.balsa.typed.RejectedException;
+import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.Codec;
+import io.balsa.typed.internal.codec.NotInSchemaException;
+import io.balsa.typed.internal.codec.SchemaLine;
+import io.balsa.typed.internal.codec.TypeUse;
+import io.balsa.typed.internal.codec.TypeWalk;
+import io.balsa.typed.internal.codec.UnfitValueException;
+import io.balsa.typed.internal.codec.ValueReader;
+import io.balsa.typed.internal.codec.ValueWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+
+/**
+ * The bytes of commands, queries and results. A call is the array {@code [version, name, record]}, and a result is
+ * {@code [version, outcome, value or message]}. Immutable.
+ */
+public final class CallFormat {
+    static final int VERSION = 1;
+
+    private static final int RETURNED = 0;
+    private static final int REJECTED = 1;
+    private static final int NOT_IN_SCHEMA = 2;
+    private static final int RESULT_UNFIT = 3;
+
+    private static final Codec TEXT = new TypeWalk().of(TypeUse.of(String.class));
+
+    private final Map<Class<?>, CallType> byClass = new HashMap<>();
+    private final Map<String, CallType> byTag = new HashMap<>();
+
+    CallFormat(List<CallType> calls) {
+        for (CallType call : calls) {
+            byClass.put(call.type(), call);
+            byTag.put(call.tag(), call);
+        }
+    }
+
+    private CallType typeOf(Object call) {
+        CallType type = byClass.get(Objects.requireNonNull(call, "call").getClass());
+        if (type == null) {
+            throw new IllegalArgumentException(call.getClass().getName()
+                    + " is not in this schema; pass it, or its sealed interface, to Schema.of");
+        }
+        return type;
+    }
+
+    /** @throws IllegalArgumentException if the call is not in the schema, or has a value that would not come back */
+    public byte[] encode(Object call) {
+        CallType type = typeOf(call);
+        return Cbor.bytes(to -> {
+            to.writeStartArray(null, 3).writeNumber(VERSION).writeString(type.tag());
+            type.codec().write(call, ValueWriter.ofMessage(to));
+            to.writeEndArray();
+        });
+    }
+
+    /**
+     * Decodes a command.
+     *
+     * @throws NotInSchemaException if it uses something outside the schema
+     * @throws RuntimeException if the bytes are malformed, or a constructor rejects them
+     */
+    public Object decodeCommand(byte[] bytes, Predicate<SchemaLine> schema) {
+        return decode(bytes, true, schema);
+    }
+
+    Object decodeQuery(byte[] bytes) {
+        return decode(bytes, false, _ -> true);
+    }
+
+    private Object decode(byte[] bytes, boolean isCommand, Predicate<SchemaLine> schema) {
+        try (JsonParser from = Cbor.parser(bytes)) {
+            ValueReader in = ValueReader.ofRequest(from, schema);
+            readVersion(in);
+            String tag = in.next(JsonToken.VALUE_STRING).getString();
+            CallType type = byTag.get(tag);
+            if (type == null || type.isCommand() != isCommand || !schema.test(type.line())) {
+                throw new NotInSchemaException(tag);
+            }
+            Object call = type.codec().readNext(in);
+            if (call == null) {
+                throw new UnfitValueException(tag + " is null");
+            }
+            in.next(JsonToken.END_ARRAY);
+            in.finish();
+            return call;
+        }
+    }
+
+    static void readVersion(ValueReader in) {
+        in.next(JsonToken.START_ARRAY);
+        int version = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
+        if (version != VERSION) {
+            throw new UnfitValueException("it has the format " + version + ", which needs a later version of Balsa");
+        }
+    }
+
+    /** Runs a call, and encodes its result before the next one runs. So the result may be a part of the state. */
+    byte[] respond(Object call, Supplier<Object> run) {
+        Object result;
+        try {
+            result = run.get();
+        } catch (RejectedException rejected) {
+            return response(REJECTED, TEXT, rejected.getMessage());
+        }
+        try {
+            return response(RETURNED, typeOf(call).result(), result);
+        } catch (RuntimeException unfit) {
+            return response(RESULT_UNFIT, TEXT, unfit.getMessage());
+        }
+    }
+
+    static byte[] notInSchema(NotInSchemaException cause) {
+        return response(NOT_IN_SCHEMA, TEXT, cause.getMessage());
+    }
+
+    private static byte[] response(int outcome, Codec codec, Object value) {
+        return Cbor.bytes(to -> {
+            to.writeStartArray(null, 3).writeNumber(VERSION).writeNumber(outcome);
+            codec.write(value, ValueWriter.ofMessage(to));
+            to.writeEndArray();
+        });
+    }
+
+    /**
+     * Decodes the response to a call.
+     *
+     * @throws RejectedException if the call has thrown one
+     * @throws NotAppliedException if the group's schema lacks something that the command uses
+     * @throws OutcomeUnknownException if the command was applied, but its result is lost
+     * @throws IllegalStateException if that happens to the result of a query
+     */
+    @SuppressWarnings("unchecked") // The codec was made for the type that the call declares.
+    public <R> R result(Object call, byte[] response) {
+        CallType type = typeOf(call);
+        int outcome;
+        Object value;
+        try (JsonParser from = Cbor.parser(response)) {
+            ValueReader in = ValueReader.ofResult(from);
+            readVersion(in);
+            outcome = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
+            value = (outcome == RETURNED ? type.result() : TEXT).readNext(in);
+            in.next(JsonToken.END_ARRAY);
+            in.finish();
+        } catch (NotInSchemaException unknown) {
+            throw lostResult(type, "this build does not know " + unknown.getMessage());
+        } catch (RuntimeException unreadable) {
+            throw lostResult(type, "this build can't read it: " + unreadable.getMessage());
+        }
+        return switch (outcome) {
+            case RETURNED -> (R) value;
+            case REJECTED -> throw new RejectedException((String) value);
+            case NOT_IN_SCHEMA ->
+                throw new NotAppliedException(value + " is not in the group's schema. It is retired, or it is new and"
+                        + " must wait until all members run the same build; a member that is down delays that");
+            default -> throw lostResult(type, (String) value);
+        };
+    }
+
+    /** The future of {@link #result}. Its failures are not wrapped, like those of the response. */
+    public <R> CompletableFuture<R> resultOf(Object call, CompletableFuture<byte[]> response) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        var _ = response.whenComplete((bytes, failure) -> {
+            try {
+                Futures.complete(result, failure == null ? result(call, bytes) : null, failure);
+            } catch (RuntimeException | Error thrown) {
+                result.completeExceptionally(thrown);
+            }
+        });
+        return result;
+    }
+
+    private static RuntimeException lostResult(CallType type, String cause) {
+        return type.isCommand()
+                ? new OutcomeUnknownException(type.tag() + " was applied, but its result is lost: " + cause)
+                : new IllegalStateException("the result of " + type.tag() + " is lost: " + cause);
+    }
+}

@@ -1,0 +1,81 @@
+package io.balsa.typed.internal.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.typed.internal.codec.SchemaLine;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A set of lines that this build knows, such as the schema that a group has adopted. Immutable. */
+public final class GroupSchema implements Predicate<SchemaLine> {
+    /** The schema of a group that has applied no command yet. */
+    public static final GroupSchema EMPTY = new GroupSchema(List.of());
+
+    private final List<SchemaLine> lines;
+    private final BitSet ids = new BitSet();
+    private final long fingerprint;
+
+    GroupSchema(Collection<SchemaLine> lines) {
+        this.lines = lines.stream()
+                .distinct()
+                .sorted(Comparator.comparing(SchemaLine::text))
+                .toList();
+        lines.forEach(line -> ids.set(line.id()));
+        this.fingerprint = ByteBuffer.wrap(
+                        sha256().digest(String.join("\n", texts()).getBytes(UTF_8)))
+                .getLong();
+    }
+
+    static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    @Override
+    public boolean test(SchemaLine line) {
+        return ids.get(line.id());
+    }
+
+    public boolean isEmpty() {
+        return lines.isEmpty();
+    }
+
+    /** Equal for equal lines, in any build. */
+    public long fingerprint() {
+        return fingerprint;
+    }
+
+    /** In their sorted order. */
+    public List<String> texts() {
+        return lines.stream().map(SchemaLine::text).toList();
+    }
+
+    public GroupSchema with(GroupSchema other) {
+        return new GroupSchema(
+                Stream.concat(lines.stream(), other.lines.stream()).toList());
+    }
+
+    public GroupSchema without(GroupSchema other) {
+        return new GroupSchema(lines.stream().filter(other.negate()).toList());
+    }
+
+    /** Whether another schema has all lines of this one. */
+    boolean isWithin(GroupSchema other) {
+        return lines.stream().allMatch(other);
+    }
+
+    /** Whether two schemas differ in one of these lines. */
+    boolean tellsApart(GroupSchema one, GroupSchema other) {
+        return lines.stream().anyMatch(line -> one.test(line) != other.test(line));
+    }
+}

@@ -79,8 +79,7 @@
     <!-- The streaming API and CBOR, for typed states. -->
     <jackson3.version>3.3.0</jackson3.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- Logback and Micrometer in the lines of Spring Boot 3.5, for the libraries. The server has newer ones. -->
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -92,16 +91,16 @@
     <consul-client.version>1.12.2</consul-client.version>
     <!-- For the client of Consul. -->
     <okhttp.version>5.5.1</okhttp.version>
-    <!-- The starter is compiled against the oldest Spring Boot that it supports, and what Boot 4 moved elsewhere against that. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.1</spring-boot-4.version>
-    <spring-integration.version>6.5.10</spring-integration.version>
-    <shedlock.version>6.10.0</shedlock.version>
-    <spring-cloud.version>4.3.3</spring-cloud.version>
-    <reactor.version>3.7.19</reactor.version>
-    <kotlin.version>1.9.25</kotlin.version>
-    <kotlin-coroutines.version>1.8.1</kotlin-coroutines.version>
-    <micrometer.version>1.15.12</micrometer.version>
+    <!-- The starter is compiled against the latest releases. StarterVersionsIT also links it against Spring Boot 4.0. -->
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-framework.version>7.1.1</spring-framework.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
+    <reactor.version>3.9.1</reactor.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <kotlin-coroutines.version>1.11.0</kotlin-coroutines.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- What Balsa is measured against: dependencies of bench alone. -->
     <jgroups-raft.version>1.1.6.Final</jgroups-raft.version>

@@ -18,9 +18,6 @@
     <!-- The jar has all libraries inside: it is downloaded and run. Who depended on it would have everything twice. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
-    <!-- The jar ships current versions. It need not work with those of Spring Boot 3.5, as the libraries do. -->
-    <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.18.1</micrometer.version>
     <!-- Whether to leave out the archive, with its SBOM and list of licences. See the profiles below. -->
     <balsa.archive.skip>true</balsa.archive.skip>
     <balsa.licenses.skip>${balsa.archive.skip}</balsa.licenses.skip>

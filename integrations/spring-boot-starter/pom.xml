@@ -17,8 +17,10 @@
 
   <properties>
     <balsa.annotation.processing/>
-    <spring-framework.version>6.2.19</spring-framework.version>
-    <spring-security.version>6.5.11</spring-security.version>
+    <spring-security.version>7.2.1</spring-security.version>
+    <eclipselink.version>5.0.2</eclipselink.version>
+    <!-- The test framework of Spring 7 needs JUnit 6. -->
+    <junit.version>6.1.3</junit.version>
   </properties>
 
   <dependencies>
@@ -54,21 +56,14 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
+      <version>2.23</version>
       <scope>provided</scope>
     </dependency>
-    <!-- Health in Boot 4, where it has packages of its own. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot-4.version}</version>
+      <version>${spring-boot.version}</version>
       <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -111,13 +106,13 @@
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
-      <version>6.6.59.Final</version>
+      <version>7.4.18.Final</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>jakarta.persistence</groupId>
       <artifactId>jakarta.persistence-api</artifactId>
-      <version>3.1.0</version>
+      <version>3.2.0</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -129,13 +124,13 @@
     <dependency>
       <groupId>org.eclipse.persistence</groupId>
       <artifactId>org.eclipse.persistence.jpa</artifactId>
-      <version>4.0.10</version>
+      <version>${eclipselink.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.eclipse.persistence</groupId>
       <artifactId>org.eclipse.persistence.core</artifactId>
-      <version>4.0.10</version>
+      <version>${eclipselink.version}</version>
       <optional>true</optional>
     </dependency>
     <!-- For annotations beside Balsa's. -->
@@ -158,6 +153,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <version>2.0.13</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.aspectj</groupId>
       <artifactId>aspectjweaver</artifactId>
       <version>1.9.27</version>
@@ -167,6 +168,13 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>${h2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For Hibernate's JSON columns. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>3.3.0</version>
       <scope>test</scope>
     </dependency>
     <!-- For the tests of JPA on PostgreSQL. -->
@@ -250,6 +258,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The load balancer's configuration does not load without it. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <version>${spring-framework.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-discovery</artifactId>
@@ -325,6 +340,12 @@
       <version>${spring-framework.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- A launcher of another version can't run JUnit 6. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
@@ -373,11 +394,6 @@
     <profile>
       <!-- For KotlinCoroutinesTest. The compiler has 60 MB, so other builds don't download it. -->
       <id>remainder</id>
-      <properties>
-        <!-- The compiler of the Kotlin that Spring Boot 3.5 has does not run on Java 25. -->
-        <kotlin.version>2.5.0</kotlin.version>
-        <kotlin-coroutines.version>1.11.0</kotlin-coroutines.version>
-      </properties>
       <dependencies>
         <dependency>
           <groupId>org.jetbrains.kotlin</groupId>

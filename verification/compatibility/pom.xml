@@ -17,7 +17,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- What Spring Boot 3.5 and the first Spring Boot 4 have. JarsIT compares them with Boot's own list. -->
+    <!-- What the libraries meet in Spring Boot 3.5 and in the first Spring Boot 4. JarsIT compares them with Boot's own list. -->
+    <last-boot-3.version>3.5.16</last-boot-3.version>
     <boot-3.netty.version>4.1.135.Final</boot-3.netty.version>
     <boot-3.slf4j.version>2.0.18</boot-3.slf4j.version>
     <first-boot-4.version>4.0.0</first-boot-4.version>
@@ -117,29 +118,9 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The starter's own build has Spring Boot 3. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-spring-boot-starter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter</artifactId>
-      <version>${spring-boot-4.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-actuator</artifactId>
-      <version>${spring-boot-4.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Of the Actuator's own annotations: the compiler looks at them. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -289,7 +270,7 @@
                 <artifactItem>
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-dependencies</artifactId>
-                  <version>${spring-boot.version}</version>
+                  <version>${last-boot-3.version}</version>
                   <type>pom</type>
                   <outputDirectory>${project.build.directory}/boms/boot-3</outputDirectory>
                 </artifactItem>
@@ -442,6 +423,11 @@
                   <groupId>io.netty</groupId>
                   <artifactId>netty-transport</artifactId>
                   <version>4.1.135.Final</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.micrometer</groupId>
+                  <artifactId>micrometer-core</artifactId>
+                  <version>1.15.12</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.junit.jupiter</groupId>

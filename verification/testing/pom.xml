@@ -15,11 +15,6 @@
   <name>Balsa: clusters for tests</name>
   <description>A cluster within the JVM, for the tests of applications.</description>
 
-  <properties>
-    <!-- That of the oldest Spring Boot that the starter supports. -->
-    <spring.version>6.2.19</spring.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -44,29 +39,31 @@
       <artifactId>junit-platform-commons</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Of applications that test with Spring: they have it already. -->
+    <!--
+      Of applications that test with Spring: they have it already. Its extension needs JUnit 6, so the starter has the tests of this part.
+    -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
-      <version>${spring.version}</version>
+      <version>${spring-framework.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
-      <version>${spring.version}</version>
+      <version>${spring-framework.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-beans</artifactId>
-      <version>${spring.version}</version>
+      <version>${spring-framework.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-core</artifactId>
-      <version>${spring.version}</version>
+      <version>${spring-framework.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -8,7 +8,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.raft.internal.storage.metadata.OwnListEntry;
-import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
+import io.balsa.spring.actuator.BalsaHealthAutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.StatefulSetModel;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
@@ -58,7 +58,7 @@ class ApplicationRolloutTest {
         }
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         values.applyTo(context);
-        context.register(BalsaAutoConfiguration.class, BalsaHealthBoot3AutoConfiguration.class);
+        context.register(BalsaAutoConfiguration.class, BalsaHealthAutoConfiguration.class);
         context.refresh();
         return new Application(context);
     }

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.NativeLock;
-import io.balsa.spring.actuator.BalsaProbesAutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -133,21 +131,6 @@ class BalsaAutoConfigurationTest {
                     .run(context -> assertThat(context.getBeanDefinitionNames())
                             .contains("ownLocks")
                             .noneMatch(name -> name.contains("balsa")));
-        }
-    }
-
-    @Test
-    void probesAreAnsweredUnlessTheApplicationHasSwitchedThemOff() {
-        String enabled = "management.endpoint.health.probes.enabled";
-        ApplicationContextRunner application = new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(BalsaProbesAutoConfiguration.class));
-        application.run(context ->
-                assertThat(context.getEnvironment().getProperty(enabled)).isEqualTo("true"));
-        // Spring Boot 3.5 also has an older name.
-        for (String name : List.of(enabled, "management.health.probes.enabled")) {
-            application.withPropertyValues(name + "=false").run(context -> assertThat(
-                            context.getEnvironment().getProperty(enabled))
-                    .isEqualTo("false"));
         }
     }
 

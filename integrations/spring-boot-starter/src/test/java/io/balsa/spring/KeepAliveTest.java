@@ -47,9 +47,9 @@ class KeepAliveTest extends OneNodeTest {
         }
 
         @Override
-        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
             extension = task;
-            return schedule(() -> {}, 1, TimeUnit.DAYS);
+            return super.schedule(() -> {}, 1, TimeUnit.DAYS);
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -35,14 +34,14 @@ import org.springframework.boot.actuate.endpoint.web.AdditionalPathsMapper;
 import org.springframework.boot.actuate.endpoint.web.WebServerNamespace;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
+import org.springframework.boot.health.actuate.endpoint.IndicatedHealthDescriptor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
-import org.springframework.test.util.ReflectionTestUtils;
 
-/**
- * The parts of the starter for other libraries, in applications that configure only a cluster. Runs with Spring Boot 3.5 and 4,
- * whose types for health differ, so it asks for health by the names of methods.
- */
+/** The parts of the starter for other libraries, in applications that configure only a cluster. */
 @Timeout(60)
 @Tag("slow")
 class OtherLibrariesTest {
@@ -73,10 +72,7 @@ class OtherLibrariesTest {
                 "management.endpoint.health.probes.add-additional-paths=true",
                 "management.endpoint.health.show-details=always",
                 "management.endpoints.web.exposure.include=*",
-                "spring.main.banner-mode=off",
-                // The flows of Spring Integration take seconds to start, and its lock registry needs none.
-                "spring.autoconfigure.exclude=org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration,"
-                        + "org.springframework.boot.integration.autoconfigure.IntegrationAutoConfiguration"));
+                "spring.main.banner-mode=off"));
         all.addAll(List.of(properties));
         return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
@@ -86,16 +82,15 @@ class OtherLibrariesTest {
 
     /** The status of a group, or of one indicator. */
     private static String health(ConfigurableApplicationContext context, String... path) {
-        return String.valueOf(ReflectionTestUtils.<Object>invokeMethod(answer(context, path), "getStatus"));
+        return answer(context, path).getStatus().getCode();
     }
 
     private static Map<String, Object> details(ConfigurableApplicationContext context, String... path) {
-        return ReflectionTestUtils.invokeMethod(answer(context, path), "getDetails");
+        return ((IndicatedHealthDescriptor) answer(context, path)).getDetails();
     }
 
-    private static Object answer(ConfigurableApplicationContext context, String... path) {
-        Object endpoint = context.getBean("healthEndpoint");
-        return ReflectionTestUtils.invokeMethod(endpoint, "healthForPath", (Object) path);
+    private static HealthDescriptor answer(ConfigurableApplicationContext context, String... path) {
+        return context.getBean(HealthEndpoint.class).healthForPath(path);
     }
 
     @Test
@@ -143,14 +138,12 @@ class OtherLibrariesTest {
     /** {@code /livez} and {@code /readyz} at the port of the application. */
     @Test
     void theProbesAskForBalsaAtTheirAdditionalPathsToo() {
-        Object groups = application.getBean("healthEndpointGroups");
-        Set<?> probes = ReflectionTestUtils.invokeMethod(groups, "getAllWithAdditionalPath", WebServerNamespace.SERVER);
-        assertThat(probes)
-                .extracting(
-                        group -> ReflectionTestUtils.<Boolean>invokeMethod(group, "isMember", "balsa"),
-                        group -> ReflectionTestUtils.<Boolean>invokeMethod(group, "isMember", "balsaNode"))
+        HealthEndpointGroups groups = application.getBean(HealthEndpointGroups.class);
+        assertThat(groups.getAllWithAdditionalPath(WebServerNamespace.SERVER))
+                .extracting(group -> group.isMember("balsa"), group -> group.isMember("balsaNode"))
                 .containsExactlyInAnyOrder(tuple(true, false), tuple(false, true));
-        assertThat(groups).isInstanceOf(AdditionalPathsMapper.class);
+        assertThat(((AdditionalPathsMapper) groups).getAdditionalPaths(HealthEndpoint.ID, WebServerNamespace.SERVER))
+                .containsExactlyInAnyOrder("/livez", "/readyz");
     }
 
     @Test

@@ -110,7 +110,7 @@ class ScheduledWorkTest {
         private final Lock ofRegistry;
         private final CountDownLatch begun = new CountDownLatch(3);
 
-        Endless(LockProvider provider, LockRegistry registry) {
+        Endless(LockProvider provider, LockRegistry<?> registry) {
             shedLock = new DefaultLockingTaskExecutor(provider);
             ofRegistry = registry.obtain("orders");
         }

@@ -157,10 +157,24 @@ class ApplicationsIT {
                 directory));
     }
 
-    @ParameterizedTest
-    @CsvSource({"3.5.16", "4.2.1"})
+    @Test
     @Tag("full")
-    void springBoot(String version) throws Exception {
+    void springBoot() throws Exception {
+        assertThat(runOnSpringBoot("4.2.1").output())
+                .contains(LOCKED)
+                .anyMatch(line -> line.contains(" INFO ") && line.contains("balsa"));
+    }
+
+    @Test
+    @Tag("full")
+    void springBoot3IsRejectedAtTheStart() throws Exception {
+        Ended ended = runOnSpringBoot("3.5.16");
+        assertThat(ended.output())
+                .anyMatch(line -> line.contains("needs Spring Boot 4, but this application has 3.5.16"));
+        assertThat(ended.exitCode()).isNotZero();
+    }
+
+    private Ended runOnSpringBoot(String version) throws Exception {
         Application application = plain().with(Path.of("applications/boot/Shop.java"), "shop/Shop.java");
         application.build(
                 "compile",
@@ -176,14 +190,13 @@ class ApplicationsIT {
                         + Application.fromDocument("docs/guide/spring-boot.md", "balsa-spring-boot-starter")
                         + dependency("org.springframework.boot", "spring-boot-starter-webflux", "")
                         + "</dependencies>");
-        Ended ended = run(
+        return run(
                 application,
                 "shop.Shop",
                 "--balsa.node-id=n1",
                 "--balsa.nodes.n1=127.0.0.1:" + LocalPorts.free(),
                 "--balsa.in-memory=true",
                 "--spring.main.web-application-type=none");
-        assertThat(ended.output()).contains(LOCKED).anyMatch(line -> line.contains(" INFO ") && line.contains("balsa"));
     }
 
     @Test
@@ -268,31 +281,11 @@ class ApplicationsIT {
         assertThat(run(application, "Library").output()).contains("works");
     }
 
-    @Test
-    void springBoot3WithEverything() throws Exception {
-        springWithEverything("3.5.16", "2025.0.0");
-    }
-
-    @Test
-    @Tag("full")
-    void springBoot4WithEverything() throws Exception {
-        springWithEverything("4.2.1", "2026.0.1");
-    }
-
     /** Security, JPA, Retry, Cache, Validation, Actuator and Spring Cloud together. One build serves the runs with and without AOT. */
-    private void springWithEverything(String boot, String cloud) throws Exception {
-        Application application = plain().copyOf(
-                        "verification/compatibility/src/test/applications/everything",
-                        Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"));
-        if (boot.startsWith("4.")) {
-            application
-                    .replace(
-                            "pom.xml",
-                            Map.of("starter-web<", "starter-webmvc<", "starter-test<", "starter-webmvc-test<"))
-                    .replace(
-                            "src/test/java/shop/SliceTest.java",
-                            Map.of("test.autoconfigure.web.servlet", "webmvc.test.autoconfigure"));
-        }
+    @Test
+    void springWithEverything() throws Exception {
+        Application application =
+                plain().copyOf("verification/compatibility/src/test/applications/everything", Map.of());
         application.buildWithLibraries("prepare-package", false);
         assertThat(directory.resolve("target/surefire-reports/shop.SliceTest.txt"))
                 .content()
@@ -338,13 +331,11 @@ class ApplicationsIT {
     }
 
     /** {@code ./balsa example spring-cloud}, which fails if a call fails before its kill. */
-    @ParameterizedTest
-    @CsvSource({"3.5.16, 2025.0.3", "4.2.1, 2026.0.1"})
+    @Test
     @Tag("processes")
     @Tag("full")
-    void springCloud(String boot, String cloud, @TempDir Path temporary) throws Exception {
-        plain().copyOf("examples/spring-cloud", Map.of(">4.2.1<", ">" + boot + "<", ">2026.0.1<", ">" + cloud + "<"))
-                .runMaven("package", "-Dmaven.test.skip=true");
+    void springCloud(@TempDir Path temporary) throws Exception {
+        plain().copyOf("examples/spring-cloud", Map.of()).runMaven("package", "-Dmaven.test.skip=true");
         Path output = directory.resolve("output");
         ProcessBuilder command = new ProcessBuilder(
                         Jdk.ofThisTest().java(),

@@ -28,6 +28,9 @@ class LibrariesIT {
     private static final String OLDEST_OF_NEW_LINES = "netty-*-4.2.0.Final protobuf-java-4.27.4";
     private static final String OLDEST_JUNIT = "junit-jupiter-api-5.12.0 junit-platform-commons-1.12.0";
 
+    /** That of Spring Boot 3.5, whose applications may use the libraries without the starter. */
+    private static final String OLDEST_MICROMETER = "micrometer-core-1.15.12";
+
     /** Older than the manual's minimums, but the checks let a group start with them. */
     private static final String TOLERATED = "netty-all-4.1.34.Final protobuf-java-3.24.0 agrona-0.9.35 slf4j-api-1.7.5";
 
@@ -83,7 +86,7 @@ class LibrariesIT {
     @ValueSource(strings = {OLDEST, OLDEST_OF_NEW_LINES})
     void allModulesLinkAgainstTheOldestSupportedVersions(String versions) throws IOException {
         for (String module : MODULES) {
-            assertThat(linkageErrors(module, versions + " " + OLDEST_JUNIT))
+            assertThat(linkageErrors(module, versions + " " + OLDEST_JUNIT + " " + OLDEST_MICROMETER))
                     .as("references of %s that fail; use an API that all supported versions have", module)
                     .isEmpty();
         }

@@ -11,9 +11,8 @@ import org.springframework.boot.SpringBootVersion;
 
 /** A supported version of Spring Boot, with the libraries of its time. Boot chooses the versions of most, including Hibernate. */
 enum SpringStack {
-    OLDEST("3.5.0", "4.3.0", "4.0.8", "6.10.0"),
-    FIRST_BOOT_4("4.0.0", "5.0.0", "5.0.0", "7.2.1"),
-    NEWEST(SpringBootVersion.getVersion(), "5.1.0", "5.0.0", "7.2.1");
+    OLDEST("4.0.0", "5.0.0", "5.0.0", "7.2.1"),
+    NEWEST(SpringBootVersion.getVersion(), "5.1.1", "5.0.2", "7.12.0");
 
     static final Path STARTER = Application.ROOT.resolve("integrations/spring-boot-starter");
 

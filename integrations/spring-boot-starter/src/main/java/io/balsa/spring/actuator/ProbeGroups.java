@@ -1,56 +1,57 @@
 package io.balsa.spring.actuator;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
+import org.springframework.boot.actuate.endpoint.EndpointId;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.web.AdditionalPathsMapper;
+import org.springframework.boot.actuate.endpoint.web.WebServerNamespace;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
+import org.springframework.boot.health.actuate.endpoint.AdditionalHealthEndpointPath;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
+import org.springframework.boot.health.actuate.endpoint.HttpCodeStatusMapper;
+import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
 
 /**
  * Adds the health of Balsa to the groups that the probes of Kubernetes use. The group {@code readiness} gets the indicator {@code balsa}, and
  * {@code liveness} gets {@code balsaNode}. If the application has configured the members of a group, it stays as it is.
- *
- * <p>The groups have different types in Spring Boot 3 and 4, and the same methods. So proxies change them, by the names of the methods.
  */
-final class ProbeGroups {
+final class ProbeGroups implements HealthEndpointGroups, AdditionalPathsMapper {
     /** The indicator of each group. */
     private static final Map<String, String> ADDED = Map.of("readiness", "balsa", "liveness", "balsaNode");
 
+    private final HealthEndpointGroups groups;
     private final Binder configuration;
 
-    ProbeGroups(Environment environment) {
-        configuration = Binder.get(environment);
+    ProbeGroups(HealthEndpointGroups groups, Binder configuration) {
+        this.groups = groups;
+        this.configuration = configuration;
     }
 
-    /** @param groups Spring Boot's {@code HealthEndpointGroups} */
-    <T> T extend(T groups, Class<T> type) {
-        return type.cast(proxy(groups, (proxy, method, arguments) -> {
-            if (method.isDefault()) {
-                // This method finds a group by calling the others. It must call the proxy to find the changed groups.
-                return InvocationHandler.invokeDefault(proxy, method, arguments);
-            }
-            Object result = call(groups, method, arguments);
-            boolean isGroup = method.getName().equals("get") && result != null;
-            return isGroup ? extendGroup(result, (String) arguments[0]) : result;
-        }));
+    @Override
+    public HealthEndpointGroup getPrimary() {
+        return groups.getPrimary();
     }
 
-    private Object extendGroup(Object group, String name) {
+    @Override
+    public Set<String> getNames() {
+        return groups.getNames();
+    }
+
+    @Override
+    public HealthEndpointGroup get(String name) {
+        HealthEndpointGroup group = groups.get(name);
         String added = ADDED.get(name);
-        if (added == null || isConfigured(name)) {
-            return group;
-        }
-        return proxy(
-                group,
-                (proxy, method, arguments) -> method.getName().equals("isMember") && added.equals(arguments[0])
-                        ? (Object) true
-                        : call(group, method, arguments));
+        return group == null || added == null || isConfigured(name) ? group : new WithMember(group, added);
+    }
+
+    /** Spring Security's {@code EndpointRequest} finds {@code /livez} and {@code /readyz} here. */
+    @Override
+    public List<String> getAdditionalPaths(EndpointId endpoint, WebServerNamespace namespace) {
+        return groups instanceof AdditionalPathsMapper paths ? paths.getAdditionalPaths(endpoint, namespace) : null;
     }
 
     private boolean isConfigured(String group) {
@@ -59,18 +60,35 @@ final class ProbeGroups {
                 .isBound();
     }
 
-    private static Object proxy(Object target, InvocationHandler handler) {
-        Class<?>[] interfaces = Stream.of(ClassUtils.getAllInterfaces(target))
-                .filter(type -> Modifier.isPublic(type.getModifiers()))
-                .toArray(Class<?>[]::new);
-        return Proxy.newProxyInstance(target.getClass().getClassLoader(), interfaces, handler);
-    }
+    private record WithMember(HealthEndpointGroup group, String added) implements HealthEndpointGroup {
+        @Override
+        public boolean isMember(String name) {
+            return added.equals(name) || group.isMember(name);
+        }
 
-    private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
+        @Override
+        public boolean showComponents(SecurityContext caller) {
+            return group.showComponents(caller);
+        }
+
+        @Override
+        public boolean showDetails(SecurityContext caller) {
+            return group.showDetails(caller);
+        }
+
+        @Override
+        public StatusAggregator getStatusAggregator() {
+            return group.getStatusAggregator();
+        }
+
+        @Override
+        public HttpCodeStatusMapper getHttpCodeStatusMapper() {
+            return group.getHttpCodeStatusMapper();
+        }
+
+        @Override
+        public AdditionalHealthEndpointPath getAdditionalPath() {
+            return group.getAdditionalPath();
         }
     }
 }

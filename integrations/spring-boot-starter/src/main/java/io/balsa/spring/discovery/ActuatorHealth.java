@@ -1,16 +1,16 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.raft.internal.base.logging.Log;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.boot.health.actuate.endpoint.CompositeHealthDescriptor;
+import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 
-/** Reads a health group of the Actuator. Its classes differ between Spring Boot 3 and 4, and have the same methods; so this uses reflection. */
+/** Reads a health group of the Actuator. Its classes are optional, and are loaded only if it has the endpoint. */
 final class ActuatorHealth {
     private static final Log LOG = Log.of(ActuatorHealth.class);
 
@@ -40,16 +40,14 @@ final class ActuatorHealth {
             return List.of();
         }
         try {
-            return failing(beans.getBean(ENDPOINT));
+            return failing(beans.getBean(ENDPOINT, HealthEndpoint.class));
         } catch (RuntimeException failure) {
             return List.of("one that throws " + failure);
         }
     }
 
-    private List<String> failing(Object endpoint) {
-        String[] path = group.isEmpty() ? new String[0] : new String[] {group};
-        Object health = ReflectionUtils.invokeMethod(
-                ClassUtils.getMethod(endpoint.getClass(), "healthForPath", String[].class), endpoint, (Object) path);
+    private List<String> failing(HealthEndpoint endpoint) {
+        HealthDescriptor health = group.isEmpty() ? endpoint.health() : endpoint.healthForPath(group);
         if (health == null) {
             if (!hasWarned.getAndSet(true)) {
                 LOG.warn(
@@ -62,19 +60,17 @@ final class ActuatorHealth {
         if (!fails(health)) {
             return List.of();
         }
-        Method components = ClassUtils.getMethodIfAvailable(health.getClass(), "getComponents");
-        if (components == null || !(ReflectionUtils.invokeMethod(components, health) instanceof Map<?, ?> members)) {
+        if (!(health instanceof CompositeHealthDescriptor composite) || composite.getComponents() == null) {
             return List.of(group);
         }
-        return members.entrySet().stream()
+        return composite.getComponents().entrySet().stream()
                 .filter(member -> fails(member.getValue()))
-                .map(member -> member.getKey().toString())
+                .map(Map.Entry::getKey)
                 .filter(name -> !IGNORED.contains(name))
                 .toList();
     }
 
-    private static boolean fails(Object health) {
-        return FAILING.contains(String.valueOf(
-                ReflectionUtils.invokeMethod(ClassUtils.getMethod(health.getClass(), "getStatus"), health)));
+    private static boolean fails(HealthDescriptor health) {
+        return FAILING.contains(health.getStatus().getCode());
     }
 }

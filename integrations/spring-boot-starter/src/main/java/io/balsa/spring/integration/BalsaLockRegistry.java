@@ -1,17 +1,16 @@
 package io.balsa.spring.integration;
 
-import io.balsa.lock.DistributedLock;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.spring.LockingThreads;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.locks.Lock;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * The locks of a {@link DistributedLock} as a registry of Spring Integration, 6.5 and 7.
+ * The locks of a {@link io.balsa.lock.DistributedLock} as a registry of Spring Integration.
  *
  * <p>A lock is reentrant and belongs to the thread that locked it. Threads of one process queue up in the process, and only the first
  * of them waits at the cluster. {@code unlock} throws {@link java.util.ConcurrentModificationException} if the lock was lost meanwhile.
@@ -22,14 +21,11 @@ import org.springframework.scheduling.TaskScheduler;
  *
  * <p>As a bean, the registry interrupts the threads that still hold its locks when the application ends, and waits for them.
  *
- * <p>With Spring Integration 7 the locks also implement its {@code DistributedLock}, whose methods take a time to live.
- *
  * <p>Thread-safe.
  */
-// The interfaces have type parameters in Spring Integration 7, and none in 6.5.
-@SuppressWarnings("rawtypes")
-public final class BalsaLockRegistry extends LockingThreads implements ExpirableLockRegistry, RenewableLockRegistry {
-    private final DistributedLock locks;
+public final class BalsaLockRegistry extends LockingThreads
+        implements ExpirableLockRegistry<DistributedLock>, RenewableLockRegistry<DistributedLock> {
+    private final io.balsa.lock.DistributedLock locks;
     private final Duration ttl;
     private final String keyPrefix;
     private final KnownLocks known = new KnownLocks();
@@ -41,7 +37,7 @@ public final class BalsaLockRegistry extends LockingThreads implements Expirable
      * @param ttl for how long the cluster keeps a lock after its process died
      * @param keyPrefix comes before the keys of all locks of this registry, so that they differ from other locks of the cluster
      */
-    public BalsaLockRegistry(DistributedLock locks, Duration ttl, String keyPrefix) {
+    public BalsaLockRegistry(io.balsa.lock.DistributedLock locks, Duration ttl, String keyPrefix) {
         this.locks = Objects.requireNonNull(locks, "locks");
         this.ttl = Objects.requireNonNull(ttl, "ttl");
         this.keyPrefix = Objects.requireNonNull(keyPrefix, "keyPrefix");
@@ -54,8 +50,8 @@ public final class BalsaLockRegistry extends LockingThreads implements Expirable
      * @throws IllegalArgumentException if the key is not a string
      */
     @Override
-    public Lock obtain(Object lockKey) {
-        return find(lockKey).exposed();
+    public DistributedLock obtain(Object lockKey) {
+        return find(lockKey);
     }
 
     private RegistryLock find(Object lockKey) {
@@ -103,7 +99,7 @@ public final class BalsaLockRegistry extends LockingThreads implements Expirable
      *
      * @param newTtl from now on. A shorter one than before does not bring the end of the lock nearer
      */
-    // Overrides a method of Spring Integration 7.
+    @Override
     public void renewLock(Object lockKey, Duration newTtl) {
         find(lockKey).renew(newTtl);
     }

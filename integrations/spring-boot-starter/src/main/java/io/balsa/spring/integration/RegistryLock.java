@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.integration.support.locks.DistributedLock;
 
 /**
- * One lock of a {@link BalsaLockRegistry}: a lock within the process, whose owner then acquires the lock of the cluster. Its public
- * methods are those of {@link Lock} and of Spring Integration 7's {@code DistributedLock}; see {@link LocksWithTtl}.
+ * One lock of a {@link BalsaLockRegistry}: a lock within the process, whose owner then acquires the lock of the
+ * cluster.
  */
-final class RegistryLock implements Lock {
+final class RegistryLock implements DistributedLock {
     private static final Log LOG = Log.of(RegistryLock.class);
 
     private final String key;
@@ -27,7 +27,6 @@ final class RegistryLock implements Lock {
     private final Function<Duration, ThreadBoundLock> cluster;
     private final Consumer<RegistryLock> locked;
     private final Consumer<RegistryLock> unlocked;
-    private final Lock exposed;
 
     /** Fair, as the locks of the cluster are. */
     private final ReentrantLock local = new ReentrantLock(true);
@@ -59,12 +58,6 @@ final class RegistryLock implements Lock {
         this.cluster = cluster;
         this.locked = locked;
         this.unlocked = unlocked;
-        this.exposed = LocksWithTtl.expose(this);
-    }
-
-    /** The object that applications get for this lock. */
-    Lock exposed() {
-        return exposed;
     }
 
     @Override
@@ -73,6 +66,7 @@ final class RegistryLock implements Lock {
     }
 
     /** Acquires the lock. The cluster ends it after its time to live if this process dies. */
+    @Override
     public void lock(Duration lockTtl) {
         local.lock();
         enter(lockTtl, lock -> {
@@ -101,6 +95,7 @@ final class RegistryLock implements Lock {
     }
 
     /** Like {@link #tryLock(long, TimeUnit)}. The cluster ends the lock after its time to live if this process dies. */
+    @Override
     public boolean tryLock(Duration wait, Duration lockTtl) throws InterruptedException {
         long waitNanos = TimeUnit.NANOSECONDS.convert(wait);
         long beganNanos = System.nanoTime();

@@ -18,13 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration;
+import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
@@ -207,7 +208,8 @@ class ApplicationRegistrationTest {
     void followsTheHealthGroupButNotTheHealthOfTheRegistry() {
         AtomicBoolean hasDatabase = new AtomicBoolean();
         application
-                .withConfiguration(AutoConfigurations.of(HealthEndpointAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(
+                        HealthEndpointAutoConfiguration.class, HealthContributorRegistryAutoConfiguration.class))
                 .withPropertyValues("management.endpoint.health.group.readiness.include=db,balsa")
                 .withBean(
                         "db",

@@ -273,18 +273,14 @@ class BalsaLockRegistryTest extends OneNodeTest {
         locks.close();
     }
 
-    /** By {@code DistributedLock} of Spring Integration 7. In 6.5, for which this is compiled, the lock has the same methods. */
     @Test
+    @SuppressWarnings("LockNotBeforeTry")
     void aLockTakesATimeToLive() throws Exception {
-        Lock lock = one.registry().obtain(key);
-        Class<?> type = lock instanceof RegistryLock
-                ? RegistryLock.class
-                : lock.getClass().getInterfaces()[0];
+        var lock = one.registry().obtain(key);
         Duration ttl = Duration.ofMinutes(5);
-        type.getMethod("lock", Duration.class).invoke(lock, ttl);
+        lock.lock(ttl);
         assertThat(atTheCluster().holder().orElseThrow().remaining()).isGreaterThan(Duration.ofMinutes(2));
-        assertThat(type.getMethod("tryLock", Duration.class, Duration.class).invoke(lock, Duration.ZERO, ttl))
-                .isEqualTo(true);
+        assertThat(lock.tryLock(Duration.ZERO, ttl)).isTrue();
         lock.unlock();
         lock.unlock();
         assertThat(atTheCluster().isHeld()).isFalse();

@@ -237,6 +237,7 @@ final class EntityRefresh {
     }
 
     /** @return whether it has replaced the attribute at the index, in both arrays */
+    @SuppressWarnings("removal") // Hibernate 7.1, of Spring Boot 4.0, has no replacement for getActionQueue.
     private boolean merge(String name, Type type, int i, Object[] loaded, Object[] current, Object stored) {
         if (!AttributeValues.isKnown(loaded[i]) || !AttributeValues.isKnown(stored)) {
             return false;

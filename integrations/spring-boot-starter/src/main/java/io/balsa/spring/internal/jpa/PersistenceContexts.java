@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -247,6 +248,7 @@ public final class PersistenceContexts {
                 || String.valueOf(failure.getSQLState()).matches("(22|42|P0).*");
     }
 
+    @SuppressWarnings("removal") // The options of findMultiple differ between Hibernate 7.1 and 7.4.
     private static List<?> read(SessionImplementor reader, EntityPersister type, List<EntityRefresh> entities) {
         return reader.byMultipleIds(type.getMappedClass())
                 .withBatchSize(Math.min(BATCH_SIZE, entities.size()))
@@ -357,8 +359,8 @@ public final class PersistenceContexts {
     }
 
     private static SessionImplementor openReader(SessionImplementor session, SessionBuilder builder) {
-        return asReader(builder.statementInspector(SessionStatements.applicationsInspector(session.getFactory()))
-                .openSession());
+        UnaryOperator<String> inspector = SessionStatements.applicationsInspector(session.getFactory())::inspect;
+        return asReader(builder.statementInspector(inspector).openSession());
     }
 
     private static SessionImplementor asReader(Session reader) {

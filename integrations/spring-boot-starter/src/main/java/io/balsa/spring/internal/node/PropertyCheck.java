@@ -56,7 +56,7 @@ final class PropertyCheck {
             discovery.filters discovery.metadata encryption.old-keys metadata nodes tls.node-names
             transactions.clusters transactions.keys workers
             cap consistency fault-tolerance http monitoring network.retry
-            example jar jvm.flags log.direct seed simulation starter.tests test
+            example jar jvm.flags log.direct seed simulation test
             """);
 
     /** A mistake in one of these would leave data unprotected, changes unrecorded, or the node in another cluster. */

@@ -497,7 +497,8 @@ class AnnotationPairsTest extends OneNodeTest {
 
     static class ServiceAccount extends DefaultMethodSecurityExpressionHandler {
         @Override
-        public EvaluationContext createEvaluationContext(Supplier<Authentication> user, MethodInvocation call) {
+        public EvaluationContext createEvaluationContext(
+                Supplier<? extends Authentication> user, MethodInvocation call) {
             return super.createEvaluationContext(() -> new TestingAuthenticationToken("jobs", "", "ROLE_ADMIN"), call);
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
 import io.balsa.spring.TestApplications;
-import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
+import io.balsa.spring.actuator.BalsaHealthAutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +13,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -31,7 +31,7 @@ class LostDataTest {
 
     private ApplicationContextRunner application(int number) {
         return cluster.runner(number)
-                .withConfiguration(AutoConfigurations.of(BalsaHealthBoot3AutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(BalsaHealthAutoConfiguration.class))
                 .withPropertyValues(
                         "balsa.in-memory=false",
                         "balsa.data-directory=" + directory.resolve("n" + number),

@@ -10,8 +10,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
-import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -19,17 +18,16 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** The health of Balsa for Spring Boot 4, also for the probes of Kubernetes; see {@link ProbeGroups}. */
+/** The health of Balsa, also for the probes of Kubernetes; see {@link ProbeGroups}. */
 @AutoConfiguration(
         after = BalsaAutoConfiguration.class,
         afterName =
                 "org.springframework.boot.health.autoconfigure.actuate.endpoint.AvailabilityProbesAutoConfiguration")
 @ConditionalOnBalsa
-@ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-@ConditionalOnMissingClass("org.springframework.boot.actuate.health.HealthIndicator")
+@ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(Session.class)
 @ConditionalOnEnabledHealthIndicator("balsa")
-public class BalsaHealthBoot4AutoConfiguration {
+public class BalsaHealthAutoConfiguration {
 
     /** Up while the cluster can be used. */
     @Bean
@@ -55,7 +53,6 @@ public class BalsaHealthBoot4AutoConfiguration {
     /** Adds both indicators to the groups of the probes. */
     @Bean
     HealthEndpointGroupsPostProcessor balsaProbeGroups(Environment environment) {
-        ProbeGroups probes = new ProbeGroups(environment);
-        return groups -> probes.extend(groups, HealthEndpointGroups.class);
+        return groups -> new ProbeGroups(groups, Binder.get(environment));
     }
 }

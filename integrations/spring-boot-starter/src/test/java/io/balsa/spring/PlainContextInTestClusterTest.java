@@ -1,4 +1,4 @@
-package io.balsa.testing;
+package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.NativeLock;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testing.BalsaCluster;
+import io.balsa.testing.TestClient;
+import io.balsa.testing.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +25,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 @TestPropertySource(properties = {"balsa.mode=embedded", "balsa.nodes.a=10.0.0.1:7101", "balsa.nodes.b=10.0.0.2:7101"})
 @BalsaCluster(nodes = 3)
 @Tag("slow")
-class SpringApplicationTest {
+class PlainContextInTestClusterTest {
     @Configuration
     static class Application {
         @Bean

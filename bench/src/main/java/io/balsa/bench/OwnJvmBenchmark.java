@@ -9,7 +9,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Runs a benchmark in one JVM of its own, with a heap of 1 GB and with the packages that Chronicle Queue needs. */
+/**
+ * Runs a benchmark in one JVM of its own, with a heap of 1 GB. The packages are those that Chronicle Queue and Aeron
+ * need. A preset opens them only for these products.
+ */
 @Fork(
         value = 1,
         jvmArgsPrepend = {

@@ -9,7 +9,6 @@ import io.balsa.bench.growth.SmallHeapBenchmark;
 import io.balsa.bench.report.Report;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,13 +109,12 @@ final class Forks {
         }
     }
 
-    /** With the flags that JMH would give a fork. */
+    /** With the flags that a fork of JMH gets in {@link #jmhOptions}. */
     ProductJvm jvm(Trial trial, Path files) {
         CommandLineOptions jmh = options.jmh();
         List<String> command = new ArrayList<>(List.of(java, "-Djmh.ignoreLock=true", "-cp", classPath(trial)));
         command.addAll(jmh.getJvmArgsPrepend().orElse(trial.jvmFlags()));
-        command.addAll(
-                jmh.getJvmArgs().orElse(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+        command.addAll(jmh.getJvmArgs().orElse(ForkFlags.inherited()));
         command.addAll(List.of(flags(trial, jmh, jar(trial))));
         return new ProductJvm(command, Path.of(files + ".out"));
     }
@@ -150,7 +148,10 @@ final class Forks {
                     .warmupIterations(1 + jmh.getWarmupIterations().orElse(1))
                     .timeout(jmh.getTimeout().orElse(TimeValue.hours(2)));
         } else {
-            fork.jvm(java);
+            fork.jvm(java)
+                    .jvmArgsPrepend(
+                            jmh.getJvmArgsPrepend().orElse(trial.jvmFlags()).toArray(String[]::new))
+                    .jvmArgs(jmh.getJvmArgs().orElse(ForkFlags.inherited()).toArray(String[]::new));
         }
         if (!options.jmhArguments.contains(LatencyProfiler.class.getName())) {
             fork.addProfiler(LatencyProfiler.class);

@@ -46,6 +46,7 @@ public final class JmhMain {
     static Options options(CommandLineOptions jmh) {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .parent(jmh)
+                .jvmArgs(jmh.getJvmArgs().orElse(ForkFlags.inherited()).toArray(String[]::new))
                 .jvmArgsAppend(ServerProfilers.forkFlags(jmh).toArray(String[]::new));
         Aliases.resolve(jmh, options);
         return options.build();

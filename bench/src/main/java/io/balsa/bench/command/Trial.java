@@ -83,7 +83,7 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
     }
 
     List<String> jvmFlags() {
-        return List.copyOf(benchmark.getJvmArgsPrepend().orElse(List.of()));
+        return ForkFlags.of(List.copyOf(benchmark.getJvmArgsPrepend().orElse(List.of())), parameters);
     }
 
     /** A low or fixed load has a second warm-up, up to half as long as the first. */

@@ -13,7 +13,9 @@ public interface ClosedLoop {
         /** One thread, which waits for room. */
         THREAD,
         /** The continuation of an operation, on the thread that completes it. Applications chain their requests like this. */
-        CONTINUATION
+        CONTINUATION,
+        /** A virtual thread per operation in flight, which blocks until it is over. */
+        VIRTUAL_THREADS
     }
 
     /**
@@ -22,7 +24,11 @@ public interface ClosedLoop {
      * @param outstanding how many operations are under way at most
      */
     static ClosedLoop of(Client client, int outstanding) {
-        return client == Client.THREAD ? new Window(outstanding) : new ContinuationLoop(outstanding);
+        return switch (client) {
+            case THREAD -> new Window(outstanding);
+            case CONTINUATION -> new ContinuationLoop(outstanding);
+            case VIRTUAL_THREADS -> new VirtualThreadLoop(outstanding);
+        };
     }
 
     /**

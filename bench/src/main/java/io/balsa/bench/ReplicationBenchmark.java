@@ -63,6 +63,16 @@ public class ReplicationBenchmark extends LoadBenchmark {
 
     @Override
     protected void submit(ReplicationGroup.Completion completion) {
-        group.submit(command, completion);
+        if (next != ClosedLoop.Client.VIRTUAL_THREADS || rate > 0) {
+            group.submit(command, completion);
+            return;
+        }
+        Throwable failure = null;
+        try {
+            group.call(command);
+        } catch (Exception e) {
+            failure = e;
+        }
+        completion.done(failure);
     }
 }

@@ -10,7 +10,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 @Tag("full")
@@ -38,9 +39,10 @@ class ContinuationLoopTest {
         });
     }
 
-    @Test
-    void eachOperationThatIsOverStartsTheNext() throws Exception {
-        ClosedLoop loop = ClosedLoop.of(ClosedLoop.Client.CONTINUATION, 4);
+    @ParameterizedTest
+    @EnumSource(names = {"CONTINUATION", "VIRTUAL_THREADS"})
+    void eachOperationThatIsOverStartsTheNext(ClosedLoop.Client client) throws Exception {
+        ClosedLoop loop = ClosedLoop.of(client, 4);
         for (int i = 0; i < 1000; i++) {
             loop.operate(this::start, Latencies.current());
         }
@@ -50,9 +52,10 @@ class ContinuationLoopTest {
         assertThat(underWay).hasValue(0);
     }
 
-    @Test
-    void aFailureEndsTheMeasurement() {
-        ClosedLoop loop = ClosedLoop.of(ClosedLoop.Client.CONTINUATION, 1);
+    @ParameterizedTest
+    @EnumSource(names = {"CONTINUATION", "VIRTUAL_THREADS"})
+    void aFailureEndsTheMeasurement(ClosedLoop.Client client) {
+        ClosedLoop loop = ClosedLoop.of(client, 1);
         assertThatThrownBy(() -> loop.operate(
                         completion -> completion.done(new IllegalStateException("no leader")), Latencies.current()))
                 .isInstanceOf(IllegalStateException.class)

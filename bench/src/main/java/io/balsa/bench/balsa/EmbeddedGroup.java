@@ -10,6 +10,7 @@ import io.balsa.raft.internal.assembly.LocalPorts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,10 @@ import java.util.function.Consumer;
 /** The members of a {@link RaftGroup} in this JVM, set up as an application does it, over TCP. */
 public final class EmbeddedGroup implements ReplicationGroup {
     private static final Duration START_LIMIT = Duration.ofMinutes(1);
+
+    /** An earlier build in a comparison may lack the blocking call. */
+    private static final boolean HAS_CALL = Arrays.stream(RaftGroup.class.getMethods())
+            .anyMatch(method -> method.getName().equals("call"));
 
     private final Deque<AutoCloseable> members = new ArrayDeque<>();
     private RaftGroup<Counter> proposer;
@@ -83,6 +88,12 @@ public final class EmbeddedGroup implements ReplicationGroup {
     public void submit(byte[] command, Completion completion) {
         CompletableFuture<?> unused =
                 proposer.propose(command).whenComplete((result, failure) -> completion.done(failure));
+    }
+
+    @Override
+    public void call(byte[] command) {
+        byte[] unused =
+                HAS_CALL ? proposer.call(command) : proposer.propose(command).join();
     }
 
     @Override

@@ -34,6 +34,9 @@ final class JGroupsRaftProduct extends PeerProduct {
 
     private static final long MAX_FILE_LOG_BYTES = 100_000_000;
 
+    /** The default of 1,024 cuts its rate to a third with 4,096 commands in flight. */
+    private static final int CACHED_ENTRIES = 16_384;
+
     /**
      * JGroups' tcp.xml with the Raft protocols of jgroups-raft's raft.xml on top, but for state transfer, which Raft does itself,
      * for sockets that watch over other processes, and for the port for remote clients. Without tcp_nodelay each lone command waits
@@ -81,7 +84,7 @@ final class JGroupsRaftProduct extends PeerProduct {
     public String configuration() {
         return "The stack of JGroups' tcp.xml under that of jgroups-raft's raft.xml, with tcp_nodelay on the transport; fsync:"
                 + " FileBasedLog with log_use_fsync=true and a snapshot each 100 MB of log (by its default of 1 MB it"
-                + " can't take large batches), memory: InMemoryLog."
+                + " can't take large batches), memory: InMemoryLog; maxLogCacheSize(16384) instead of 1024."
                 + " Commands by RaftHandle.setAsync at the leader, whose return value is ignored.";
     }
 
@@ -95,6 +98,7 @@ final class JGroupsRaftProduct extends PeerProduct {
                     new ByteArrayInputStream(stack(setting, ports, node).getBytes(StandardCharsets.UTF_8)));
             channel.name(nodeName(node));
             RaftHandle handle = new RaftHandle(channel, new Counter());
+            handle.raft().maxLogCacheSize(CACHED_ENTRIES);
             handle.addRoleListener(role -> {
                 if (role == Role.Leader) {
                     elected.complete(handle);

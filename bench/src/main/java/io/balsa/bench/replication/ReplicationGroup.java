@@ -1,5 +1,8 @@
 package io.balsa.bench.replication;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
 /** Nodes in this JVM under one leader. */
 public interface ReplicationGroup extends AutoCloseable {
 
@@ -8,6 +11,16 @@ public interface ReplicationGroup extends AutoCloseable {
      * committed and applied the command to a state machine that only counts, or when it failed.
      */
     void submit(byte[] command, Completion completion);
+
+    /** Replicates a command, and waits. The default waits for a future, as jgroups-raft's {@code set} does. */
+    default void call(byte[] command) throws Exception {
+        CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+        submit(command, outcome::complete);
+        Throwable failure = outcome.get();
+        if (failure != null) {
+            throw new ExecutionException(failure);
+        }
+    }
 
     /** What to do when a command is through. */
     interface Completion {

@@ -13,7 +13,7 @@ final class SummaryTables {
     private static final double MIN_LEAD = 1.2;
 
     /** A blocking read runs on the caller's thread in Balsa and in a callback in SOFAJRaft, so it gets no verdict. */
-    private static final String LIBRARY_ROWS = "Raft (?!core|.*blocking callers).*";
+    private static final String LIBRARY_ROWS = "Raft (?!core|.*read.*blocking callers).*";
 
     private static final List<Subject> SUBJECTS = List.of(
             new Subject("Locks and discovery", "(?!Raft ).*", List.of(Figures.BALSA, "redis", "zookeeper", "consul")),

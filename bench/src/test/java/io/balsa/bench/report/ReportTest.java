@@ -288,6 +288,15 @@ class ReportTest {
     }
 
     @Test
+    void blockingCommitsGetAVerdict() {
+        String row = "Raft commit, 256 blocking callers on virtual threads";
+        figures.cell(row, "balsa").put(Figures.SCORE, 1, 900, "ops/s");
+        figures.cell(row, "jgroups-raft").put(Figures.SCORE, 1, 450, "ops/s");
+
+        assertThat(SummaryTables.plain(figures)).contains("| " + row + " | 900 | 450 | 2× faster |");
+    }
+
+    @Test
     void blockingReadsStandBesideTheLockedMapAndGetNoVerdict() {
         String row = "Raft lease read, 16 blocking callers";
         figures.cell(row, "balsa").put(Figures.SCORE, 1, 900, "ops/s");

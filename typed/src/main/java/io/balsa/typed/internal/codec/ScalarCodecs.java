@@ -23,6 +23,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,6 +38,9 @@ import tools.jackson.core.JsonToken;
 final class ScalarCodecs {
     /** Samples are chosen among about this many values. */
     private static final int FEW = 8;
+
+    /** Each pair shares a bucket of a small hash table, so that a command that depends on its order shows that. */
+    private static final List<String> NAMES = List.of("ann", "dan", "bob", "mia", "eve", "max", "joe", "zoe");
 
     private static final Map<Class<?>, Codec> ALL = new HashMap<>();
 
@@ -106,7 +110,11 @@ final class ScalarCodecs {
                     return null;
                 },
                 _ -> null);
-        add(String.class, ScalarCodecs::writeString, ScalarCodecs::readString, random -> "k" + random.nextInt(FEW));
+        add(
+                String.class,
+                ScalarCodecs::writeString,
+                ScalarCodecs::readString,
+                random -> NAMES.get(random.nextInt(NAMES.size())));
         add(
                 ByteString.class,
                 (to, it) -> to.writeBinary(it.toByteArray()),

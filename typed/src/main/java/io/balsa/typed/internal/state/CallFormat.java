@@ -76,7 +76,7 @@ public final class CallFormat {
         return decode(bytes, true, schema);
     }
 
-    Object decodeQuery(byte[] bytes) {
+    public Object decodeQuery(byte[] bytes) {
         return decode(bytes, false, _ -> true);
     }
 

@@ -28,6 +28,30 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-transaction</artifactId>
     </dependency>
+    <!--
+      Each caller of StateSimulation.of needs Schema to compile. Only one with a typed state needs Jackson 3, and it has
+      that from its own dependency on balsa-typed.
+    -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-typed</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>tools.jackson.dataformat</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-cbor</artifactId>
+      <version>${jackson3.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>

@@ -26,6 +26,7 @@ final class Application {
     private static final Map<String, String> ARTIFACTS = Map.ofEntries(
             Map.entry("balsa-bom", "integrations/bom"),
             Map.entry("balsa-raft", "raft"),
+            Map.entry("balsa-typed", "typed"),
             Map.entry("balsa-statemachine", "statemachine"),
             Map.entry("balsa-backends", "backends"),
             Map.entry("balsa-lock", "lock"),

@@ -81,6 +81,8 @@ class TestingDocumentTest {
         String sources = withoutSpace(Files.readString(
                         ROOT.resolve("examples/mistakes/src/test/java/io/balsa/mistakes/ClockInApplyTest.java"))
                 + Files.readString(ROOT.resolve(
+                        "verification/simulation/src/test/java/io/balsa/simulation/state/TypedSimulationTest.java"))
+                + Files.readString(ROOT.resolve(
                         "verification/contracts/src/test/java/io/balsa/contracts/NativeLockContractTest.java"))
                 + Files.readString(ROOT.resolve(
                         "integrations/spring-boot-starter/src/test/java/io/balsa/spring/ApplicationFaultsTest.java")));

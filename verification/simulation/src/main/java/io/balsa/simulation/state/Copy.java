@@ -1,6 +1,8 @@
 package io.balsa.simulation.state;
 
+import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.port.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,8 +19,18 @@ import java.util.function.Supplier;
 record Copy<S>(Supplier<? extends S> state, StateMachine machine) {
     static final byte[] EMPTY = {};
 
-    /** What a command gives: its result, or an exception. */
-    record Outcome(byte[] result, String failure) {
+    /**
+     * What a command gives: its result, or an exception.
+     *
+     * @param fault what the failure means
+     */
+    record Outcome(byte[] result, String failure, String fault) {
+        String text(LogEntry entry, Notation notation) {
+            return failure.isEmpty() && entry.type() == EntryType.COMMAND
+                    ? notation.result(entry.payload(), result)
+                    : toString();
+        }
+
         @Override
         public boolean equals(Object other) {
             return other instanceof Outcome there
@@ -40,9 +52,12 @@ record Copy<S>(Supplier<? extends S> state, StateMachine machine) {
     Outcome apply(LogEntry entry) {
         try {
             byte[] result = machine.apply(entry);
-            return new Outcome(result == null ? EMPTY : result, "");
+            return new Outcome(result == null ? EMPTY : result, "", "");
+        } catch (BrokenContract broken) {
+            return new Outcome(EMPTY, broken.outcome(), broken.getMessage());
         } catch (RuntimeException | Error failure) {
-            return new Outcome(EMPTY, failure.toString());
+            return new Outcome(
+                    EMPTY, StateLayerException.describe(failure), "apply fails, which would halt every member");
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.simulation.state;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.simulation.state.Copy.Outcome;
+import io.balsa.simulation.state.StateSimulation.Read;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,10 +23,21 @@ final class CopyCheck<S> {
     /** So that a log of thousands of commands is cut down in seconds. */
     private static final int MOST_ATTEMPTS = 5_000;
 
+    private static final String AFTER_RESTORE =
+            " (a restore loses what is in a transient field, and changes the order of a HashMap or HashSet)";
+
     private final Supplier<Copy<S>> newCopy;
     private final Map<String, Predicate<? super S>> rules;
+    private final List<Read<S>> reads;
+    private final Notation notation;
 
-    CopyCheck(Supplier<Copy<S>> newCopy, Map<String, Predicate<? super S>> rules) {
+    CopyCheck(
+            Supplier<Copy<S>> newCopy,
+            Map<String, Predicate<? super S>> rules,
+            List<Read<S>> reads,
+            Notation notation) {
+        this.reads = reads;
+        this.notation = notation;
         this.newCopy = newCopy;
         this.rules = rules;
     }
@@ -36,13 +48,13 @@ final class CopyCheck<S> {
      * @param outcomes what the commands gave at the first copy, or the last one at each copy that differs
      */
     record Fault(String what, List<LogEntry> entries, List<String> outcomes) {
-        String text() {
+        String text(Notation notation) {
             StringBuilder text = new StringBuilder(what).append(':');
             int number = 0;
             for (int i = 0; i < entries.size(); i++) {
                 LogEntry entry = entries.get(i);
                 String command = entry.type() == EntryType.COMMAND
-                        ? BytesText.of(entry.payload())
+                        ? notation.command(entry.payload())
                         : "the time goes on to " + entry.timeMillis() + " ms";
                 text.append("\n  ")
                         .append(++number)
@@ -95,17 +107,21 @@ final class CopyCheck<S> {
             Outcome other = second.apply(entry);
             Outcome afterRestore = restored.apply(entry);
             String what = "";
-            String outcome = one.toString();
+            String outcome = one.text(entry, notation);
             if (!one.failure().isEmpty()) {
-                what = "apply fails, which would halt every member";
+                what = one.fault();
             } else if (!one.equals(other)) {
                 what = "two copies give different results for the same commands";
-                outcome = one + " and " + other;
+                outcome += " and " + other.text(entry, notation);
             } else if (!one.equals(afterRestore)) {
-                what = "a copy that was written and read back gives another result";
-                outcome = one + ", but " + afterRestore + " after writeState and readState";
+                what = "a copy that was written and read back gives another result"
+                        + (notation.isTyped() ? AFTER_RESTORE : "");
+                outcome += ", but " + afterRestore.text(entry, notation)
+                        + (notation.isTyped() ? " after a restore" : " after writeState and readState");
             } else {
-                what = brokenRule(first).orElseGet(() -> difference(first, second, restored));
+                what = brokenRule(first)
+                        .or(() -> unstoredDifference(first, second, restored))
+                        .orElseGet(() -> difference(first, second, restored));
             }
             outcomes.add(outcome);
             if (!what.isEmpty()) {
@@ -117,7 +133,9 @@ final class CopyCheck<S> {
 
     /** Members write snapshots and ask for deadlines at different moments, so neither may change a state. */
     private Optional<Fault> compareWithUndisturbed(List<LogEntry> log) {
-        String what = "writeState or nextDeadlineMillis changes the state, and members call these at different moments";
+        String what = notation.isTyped()
+                ? "nextDeadlineMillis changes the state, and members call it at different moments"
+                : "writeState or nextDeadlineMillis changes the state, and members call these at different moments";
         Copy<S> undisturbed = newCopy.get();
         Copy<S> disturbed = newCopy.get();
         List<String> outcomes = new ArrayList<>();
@@ -125,7 +143,8 @@ final class CopyCheck<S> {
             for (LogEntry entry : log) {
                 Outcome one = undisturbed.apply(entry);
                 Outcome other = disturbed.apply(entry);
-                outcomes.add(one.equals(other) ? one.toString() : one + ", but " + other + " after such calls");
+                outcomes.add(one.text(entry, notation)
+                        + (one.equals(other) ? "" : ", but " + other.text(entry, notation) + " after such calls"));
                 if (!one.equals(other)) {
                     return Optional.of(new Fault(what, List.copyOf(log.subList(0, outcomes.size())), outcomes));
                 }
@@ -153,17 +172,45 @@ final class CopyCheck<S> {
                 .findFirst();
     }
 
+    /** The snapshot of a typed state omits its transient fields, so only rules and reads show a difference there. */
+    private Optional<String> unstoredDifference(Copy<S> first, Copy<S> second, Copy<S> restored) {
+        if (!notation.isTyped()) {
+            return Optional.empty();
+        }
+        for (Read<S> read : reads) {
+            String expected = read.text().apply(first.state().get());
+            String other = read.text().apply(second.state().get());
+            String afterRestore = read.text().apply(restored.state().get());
+            if (!expected.equals(other)) {
+                return Optional.of(
+                        "'" + read.name() + "' is " + expected + " in one copy, and " + other + " in another");
+            }
+            if (!expected.equals(afterRestore)) {
+                return Optional.of("'" + read.name() + "' is " + expected + ", but " + afterRestore + " after a restore"
+                        + AFTER_RESTORE);
+            }
+        }
+        return brokenRule(restored).map(broken -> "after a restore, " + broken + AFTER_RESTORE);
+    }
+
     /** Compares what the copies write, and restores the last one. Returns what is wrong; empty if nothing. */
     private String difference(Copy<S> first, Copy<S> second, Copy<S> restored) {
         try {
             byte[] written = first.written();
             if (!Arrays.equals(written, second.written())) {
-                return "two copies write different bytes for the same commands (write maps and sets in a fixed order, such as that of a TreeMap)";
+                return notation.isTyped()
+                        ? "two copies have different states after the same commands"
+                                + " (a command may use no random numbers, clock or static field)"
+                        : "two copies write different bytes for the same commands"
+                                + " (write maps and sets in a fixed order, such as that of a TreeMap)";
             }
             byte[] again = restored.written();
             if (!Arrays.equals(written, again)) {
-                return "a copy that was written and read back lacks something, or writes it in another order (write maps and sets in a fixed order,"
-                        + " such as that of a TreeMap)";
+                return notation.isTyped()
+                        ? "a copy that was written and read back comes to another state" + AFTER_RESTORE
+                        : "a copy that was written and read back lacks something, or writes it in another order"
+                                + " (write maps and sets in a fixed order,"
+                                + " such as that of a TreeMap)";
             }
             restored.read(again);
             return "";

@@ -38,8 +38,6 @@ final class OtherMachines {
     private static final String HASH_CODES =
             "a copy in another JVM differs, so the state depends on identity hash codes, such as those of"
                     + " enums in a HashMap, or on a static field (use a TreeMap, EnumMap or LinkedHashMap)";
-    private static final String CLOCK =
-            "a copy with another clock differs (use the time that ReplicatedState.advance gets)";
     private static final String ORDER =
             "a copy in another JVM differs, so the state depends on the order of Set.of or Map.of (use a List or a"
                     + " sorted collection)";
@@ -47,10 +45,19 @@ final class OtherMachines {
     private final Supplier<? extends Copy<?>> supplied;
     private final Consumer<String> warnings;
     private final Class<?> type;
-    private final boolean isMachine;
+    private final Reloader reloader;
+    private final Notation notation;
     private final Machine reference;
     private final List<Machine> others = new ArrayList<>();
     private boolean hasWarned;
+
+    /** Knows the classes of one kind of state. */
+    interface Reloader {
+        /** The class of the state, and then those that must be reloaded with it. */
+        List<Class<?>> classes();
+
+        Copy<?> copyFrom(ClassLoader loader) throws ReflectiveOperationException;
+    }
 
     /** Makes copies. */
     private interface Factory {
@@ -68,11 +75,16 @@ final class OtherMachines {
 
     /** @param warnings gets the reason and the remedy, the first time that the check is skipped */
     OtherMachines(Supplier<? extends Copy<?>> supplied, Consumer<String> warnings) {
-        Copy<?> sample = supplied.get();
+        this(supplied, BytesReloader.of(supplied.get()), Notation.BYTES, warnings);
+    }
+
+    OtherMachines(
+            Supplier<? extends Copy<?>> supplied, Reloader reloader, Notation notation, Consumer<String> warnings) {
         this.supplied = supplied;
         this.warnings = warnings;
-        this.type = sample.state().get().getClass();
-        this.isMachine = type == sample.machine().getClass();
+        this.reloader = reloader;
+        this.notation = notation;
+        this.type = reloader.classes().getFirst();
         this.reference = machine("", Optional.empty());
         for (int i = 0; i < RELOADS; i++) {
             others.add(machine(HASH_CODES, Optional.empty()));
@@ -83,36 +95,51 @@ final class OtherMachines {
     }
 
     private Machine machine(String fault, Optional<Class<?>> substitute) {
-        ClassLoader loader = new Reloading(type, substitute);
-        return new Machine(fault, () -> copyFrom(loader));
+        ClassLoader loader = new Reloading(reloader.classes(), substitute);
+        return new Machine(fault, () -> reloader.copyFrom(loader));
     }
 
     private Machine withClock(long millis, long stepMillis) {
-        ClassLoader loader = new Reloading(type, Optional.of(OtherClock.class));
-        return new Machine(CLOCK, () -> {
+        ClassLoader loader = new Reloading(reloader.classes(), Optional.of(OtherClock.class));
+        String advance = notation.isTyped() ? "Timed.advance" : "ReplicatedState.advance";
+        return new Machine("a copy with another clock differs (use the time that " + advance + " gets)", () -> {
             loader.loadClass(OtherClock.class.getName())
                     .getMethod("set", long.class, long.class)
                     .invoke(null, millis, stepMillis);
-            return copyFrom(loader);
+            return reloader.copyFrom(loader);
         });
     }
 
-    private Copy<?> copyFrom(ClassLoader loader) throws ReflectiveOperationException {
-        Constructor<?> constructor = loader.loadClass(type.getName()).getDeclaredConstructor();
-        constructor.setAccessible(true);
-        if (isMachine) {
-            StateMachine machine = (StateMachine) constructor.newInstance();
-            return new Copy<>(() -> machine, machine);
+    /** For a state or a state machine that takes bytes. */
+    private record BytesReloader(Class<?> type, boolean isMachine) implements Reloader {
+        static BytesReloader of(Copy<?> sample) {
+            Class<?> type = sample.state().get().getClass();
+            return new BytesReloader(type, type == sample.machine().getClass());
         }
-        ReplicatedStateMachine<?> machine = new ReplicatedStateMachine<>(() -> stateFrom(constructor));
-        return new Copy<>(machine::state, machine);
-    }
 
-    private static ReplicatedState stateFrom(Constructor<?> constructor) {
-        try {
-            return (ReplicatedState) constructor.newInstance();
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the constructor of the state failed", e);
+        @Override
+        public List<Class<?>> classes() {
+            return List.of(type);
+        }
+
+        @Override
+        public Copy<?> copyFrom(ClassLoader loader) throws ReflectiveOperationException {
+            Constructor<?> constructor = loader.loadClass(type.getName()).getDeclaredConstructor();
+            constructor.setAccessible(true);
+            if (isMachine) {
+                StateMachine machine = (StateMachine) constructor.newInstance();
+                return new Copy<>(() -> machine, machine);
+            }
+            ReplicatedStateMachine<?> machine = new ReplicatedStateMachine<>(() -> stateFrom(constructor));
+            return new Copy<>(machine::state, machine);
+        }
+
+        private static ReplicatedState stateFrom(Constructor<?> constructor) {
+            try {
+                return (ReplicatedState) constructor.newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("the constructor of the state failed", e);
+            }
         }
     }
 
@@ -130,7 +157,7 @@ final class OtherMachines {
     }
 
     private boolean isConstructedLikeSupplied(List<LogEntry> log) {
-        boolean isAlike = run(() -> copyFrom(type.getClassLoader()), log)
+        boolean isAlike = run(() -> reloader.copyFrom(type.getClassLoader()), log)
                 .flatMap(own -> run(supplied::get, log).filter(own::isLike))
                 .isPresent();
         if (!isAlike) {
@@ -169,12 +196,16 @@ final class OtherMachines {
             for (int i = 0; i < log.size(); i++) {
                 Outcome here = expected.outcomes().get(i);
                 Outcome there = run.outcomes().get(i);
-                outcomes.add(here.equals(there) ? here.toString() : here + " and " + there);
+                outcomes.add(here.text(log.get(i), notation)
+                        + (here.equals(there) ? "" : " and " + there.text(log.get(i), notation)));
                 if (!here.equals(there)) {
                     return new Fault(other.fault(), List.copyOf(log.subList(0, i + 1)), outcomes);
                 }
             }
-            return new Fault(other.fault() + "; it writes other bytes", List.copyOf(log), outcomes);
+            return new Fault(
+                    other.fault() + (notation.isTyped() ? "; it comes to another state" : "; it writes other bytes"),
+                    List.copyOf(log),
+                    outcomes);
         });
     }
 

@@ -7,26 +7,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Loads the classes of an application a second time, as another JVM would: with static fields of their own, and other hash codes for enum
- * constants. Those are the classes in directories, and in the jar of the state. The JDK, libraries and Balsa's interfaces are shared.
+ * Loads the classes of an application a second time, as another JVM would: with static fields of their own, and other
+ * hash codes for enum constants. Those are the classes in directories, and in the jars of the state and its commands.
+ * The JDK, libraries and Balsa's interfaces are shared.
  */
 final class Reloading extends ClassLoader {
-    private static final List<String> SHARED = List.of("io.balsa.raft.", "io.balsa.statemachine.");
+    private static final List<String> SHARED = List.of("io.balsa.raft.", "io.balsa.typed.", "io.balsa.statemachine.");
 
-    /** Where the class of the state comes from: the URL of its class file, without its own name. */
-    private final String origin;
+    /** Where the state and its commands come from: the URLs of their class files, without their own names. */
+    private final List<String> origins;
 
     private final Optional<Class<?>> substitute;
     private final Optional<StaticCalls> calls;
 
     /** @param substitute gets the calls of the JDK for which it has a method; see {@link StaticCalls} */
-    Reloading(Class<?> state, Optional<Class<?>> substitute) {
-        super(state.getClassLoader());
-        String file = fileOf(state.getName());
-        String url = String.valueOf(getParent().getResource(file));
-        this.origin = url.endsWith(file) ? url.substring(0, url.length() - file.length()) : url;
+    Reloading(List<Class<?>> classes, Optional<Class<?>> substitute) {
+        super(classes.getFirst().getClassLoader());
+        this.origins = classes.stream().map(this::originOf).distinct().toList();
         this.substitute = substitute;
         this.calls = substitute.map(StaticCalls::new);
+    }
+
+    private String originOf(Class<?> type) {
+        String file = fileOf(type.getName());
+        String url = String.valueOf(getParent().getResource(file));
+        return url.endsWith(file) ? url.substring(0, url.length() - file.length()) : url;
     }
 
     private static String fileOf(String className) {
@@ -55,7 +60,7 @@ final class Reloading extends ClassLoader {
     }
 
     private boolean isOfApplication(String name, URL url) {
-        return (url.getProtocol().equals("file") || url.toString().startsWith(origin))
+        return (url.getProtocol().equals("file") || origins.stream().anyMatch(url.toString()::startsWith))
                 && SHARED.stream().noneMatch(name::startsWith);
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.Simulator;
 import io.balsa.simulation.Violation;
 import io.balsa.simulation.internal.world.SimulatorExports;
+import io.balsa.typed.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,6 +27,14 @@ import java.util.random.RandomGenerator;
 /**
  * Tries the state of an application, by random commands: first on copies beside each other, and then on simulated clusters whose servers, disks, network and
  * clients fail.
+ *
+ * <pre>{@code
+ * StateSimulation.of(Schema.of(Accounts::new, Op.class))
+ *         .always("no balance is negative", Accounts::areValid)
+ *         .run(100);
+ * }</pre>
+ *
+ * <p>A state that takes bytes describes its commands:
  *
  * <pre>{@code
  * StateSimulation.of(Prices::new)
@@ -57,11 +66,15 @@ public final class StateSimulation<S> {
     /** Shorter than for Balsa itself: the state is what is new. */
     private static final Duration CHAOS = Duration.ofSeconds(10);
 
-    private record Command(String name, Function<RandomGenerator, byte[]> draw) {}
+    record Command(String name, Function<RandomGenerator, byte[]> draw) {}
 
-    private record Read<S>(String name, Function<? super S, ?> read) {}
+    record Read<S>(String name, Function<? super S, String> text) {}
 
     private final Supplier<Copy<S>> newCopy;
+
+    /** Empty for a state that takes bytes. */
+    private final Optional<TypedCalls<S>> typed;
+
     private final List<Command> commands = new ArrayList<>();
     private final List<Read<S>> reads = new ArrayList<>();
     private final Map<String, Predicate<? super S>> rules = new LinkedHashMap<>();
@@ -69,6 +82,23 @@ public final class StateSimulation<S> {
 
     private StateSimulation(Supplier<Copy<S>> newCopy) {
         this.newCopy = newCopy;
+        this.typed = Optional.empty();
+    }
+
+    private StateSimulation(TypedCalls<S> calls) {
+        this.newCopy = calls::newCopy;
+        this.typed = Optional.of(calls);
+        commands.addAll(calls.kinds());
+    }
+
+    /**
+     * Describes a simulation of a typed state. Clients send all commands and queries that are not retired, with random
+     * components from a few small values; see {@link #command(Class, Function)} for others. It also fails if a rejected
+     * command or a query has changed the state.
+     */
+    public static <S> StateSimulation<S> of(Schema<S> schema) {
+        SimulatorExports.requestTyped();
+        return new StateSimulation<>(new TypedCalls<>(schema));
     }
 
     /**
@@ -100,9 +130,41 @@ public final class StateSimulation<S> {
      *
      * @param name for messages
      * @param draw makes its bytes; all that varies must come from the random numbers
+     * @throws IllegalStateException if the state is typed
      */
     public StateSimulation<S> command(String name, Function<RandomGenerator, byte[]> draw) {
+        if (typed.isPresent()) {
+            throw new IllegalStateException(
+                    "a typed state takes records; pass the class of '" + name + "' instead of its name");
+        }
         commands.add(new Command(name, draw));
+        return this;
+    }
+
+    /**
+     * Supplies one kind of a schema's commands. The other kinds still get random components. If you supply a kind
+     * several times, clients send it that much more often.
+     *
+     * @param kind a record, or a sealed interface for all its records
+     * @param draw makes a command; all that varies must come from the random numbers
+     * @throws IllegalArgumentException if the schema has no such command
+     * @throws IllegalStateException if the state is not typed
+     */
+    public <C> StateSimulation<S> command(Class<C> kind, Function<RandomGenerator, ? extends C> draw) {
+        return supply(kind, true, draw);
+    }
+
+    /** Like {@link #command(Class, Function)}, for one kind of a schema's queries. */
+    public <Q> StateSimulation<S> query(Class<Q> kind, Function<RandomGenerator, ? extends Q> draw) {
+        return supply(kind, false, draw);
+    }
+
+    private StateSimulation<S> supply(Class<?> kind, boolean isCommand, Function<RandomGenerator, ?> draw) {
+        TypedCalls<S> calls = typed.orElseThrow(() -> new IllegalStateException(
+                "this state takes bytes; for records, begin with StateSimulation.of(schema)"));
+        calls.supply(kind, isCommand, draw);
+        commands.clear();
+        commands.addAll(calls.kinds());
         return this;
     }
 
@@ -110,10 +172,12 @@ public final class StateSimulation<S> {
      * Adds a read that clients send. It must not change the state.
      *
      * @param name for messages
-     * @param read returns what is compared, by its {@code toString}
+     * @param read returns what is compared, by its {@code toString}. For a typed state, hash collections, arrays and
+     *     objects without a {@code toString} are compared by their content
      */
     public StateSimulation<S> read(String name, Function<? super S, ?> read) {
-        reads.add(new Read<>(name, read));
+        Function<Object, String> print = typed.isPresent() ? ValueText::of : String::valueOf;
+        reads.add(new Read<>(name, read.andThen(print)));
         return this;
     }
 
@@ -158,8 +222,7 @@ public final class StateSimulation<S> {
             throw new IllegalStateException("a simulation needs a command");
         }
         List<String> skipped = new ArrayList<>();
-        Optional<OtherMachines> machines =
-                reloadsClasses ? Optional.of(new OtherMachines(newCopy, skipped::add)) : Optional.empty();
+        Optional<OtherMachines> machines = reloadsClasses ? Optional.of(otherMachines(skipped)) : Optional.empty();
         for (long seed = seeds.first(); seed < seeds.first() + seeds.count(); seed++) {
             checkCopies(seed, machines);
         }
@@ -177,6 +240,11 @@ public final class StateSimulation<S> {
         });
     }
 
+    private OtherMachines otherMachines(List<String> skipped) {
+        return typed.map(calls -> new OtherMachines(newCopy, calls.reloader(), calls, skipped::add))
+                .orElseGet(() -> new OtherMachines(newCopy, skipped::add));
+    }
+
     /** Needs no cluster, so it finds most faults in no time. */
     private void checkCopies(long seed, Optional<OtherMachines> machines) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -187,12 +255,12 @@ public final class StateSimulation<S> {
             log.add(new LogEntry(index, 1, EntryType.COMMAND, timeMillis, draw(random.nextInt(commands()), random)));
         }
         explain(log).or(() -> machines.flatMap(others -> others.check(log))).ifPresent(fault -> {
-            throw new SimulationFailure(seed, fault.text());
+            throw new SimulationFailure(seed, fault.text(notation()));
         });
     }
 
     private Optional<CopyCheck.Fault> explain(List<LogEntry> log) {
-        return new CopyCheck<>(newCopy, rules).check(log);
+        return new CopyCheck<>(newCopy, rules, reads, notation()).check(log);
     }
 
     private void runClusters(Seeds seeds) {
@@ -226,7 +294,7 @@ public final class StateSimulation<S> {
         throw new SimulationFailure(
                 seed,
                 explain(log)
-                        .map(CopyCheck.Fault::text)
+                        .map(fault -> fault.text(notation()))
                         .orElse(what + ". The last events in the simulated cluster:\n  " + lines));
     }
 
@@ -243,6 +311,10 @@ public final class StateSimulation<S> {
 
     Copy<S> newCopy() {
         return newCopy.get();
+    }
+
+    Notation notation() {
+        return typed.isPresent() ? typed.get() : Notation.BYTES;
     }
 
     int commands() {
@@ -265,7 +337,7 @@ public final class StateSimulation<S> {
     }
 
     String read(int number, S state) {
-        return String.valueOf(reads.get(number).read().apply(state));
+        return reads.get(number).text().apply(state);
     }
 
     Map<String, Predicate<? super S>> rules() {

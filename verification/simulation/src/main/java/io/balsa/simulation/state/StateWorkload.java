@@ -27,6 +27,7 @@ final class StateWorkload<S> implements Workload {
     private final WorkloadContext context;
     private final StateSimulation<S> simulation;
     private final Copy<S> copy;
+    private final Notation notation;
     private final Map<Long, byte[]> results = new HashMap<>();
     private final Set<Reading> readings = new LinkedHashSet<>();
     private long appliedIndex;
@@ -53,6 +54,7 @@ final class StateWorkload<S> implements Workload {
         this.context = context;
         this.simulation = simulation;
         this.copy = simulation.newCopy();
+        this.notation = simulation.notation();
     }
 
     @Override
@@ -87,8 +89,9 @@ final class StateWorkload<S> implements Workload {
             context.require(
                     Arrays.equals(expected, applied.result()),
                     "linearizability",
-                    () -> BytesText.of(command) + " was answered with " + BytesText.of(applied.result())
-                            + ", and a single copy gives " + (expected == null ? "nothing" : BytesText.of(expected)));
+                    () -> notation.command(command) + " was answered with " + notation.result(command, applied.result())
+                            + ", and a single copy gives "
+                            + (expected == null ? "nothing" : notation.result(command, expected)));
         });
     }
 
@@ -123,8 +126,8 @@ final class StateWorkload<S> implements Workload {
         context.require(
                 Arrays.equals(outcome.result(), there),
                 "same-result",
-                () -> "two copies give different results for the same commands: " + outcome + " and "
-                        + BytesText.of(there));
+                () -> "two copies give different results for the same commands: " + outcome.text(entry, notation)
+                        + " and " + new Copy.Outcome(there, "", "").text(entry, notation));
         simulation
                 .rules()
                 .forEach((rule, holds) ->

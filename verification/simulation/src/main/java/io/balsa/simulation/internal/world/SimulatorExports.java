@@ -6,9 +6,18 @@ public final class SimulatorExports {
 
     /** Each class with which a test can begin calls this first. */
     public static void request() {
+        initialize("io.balsa.raft.internal.base.libraries.RaftExports");
+        initialize("io.balsa.statemachine.internal.node.StateMachineExports");
+    }
+
+    /** A simulation of a typed state calls this too. Others need neither that module nor its Jackson. */
+    public static void requestTyped() {
+        initialize("io.balsa.typed.internal.state.TypedExports");
+    }
+
+    private static void initialize(String exports) {
         try {
-            Class.forName("io.balsa.raft.internal.base.libraries.RaftExports");
-            Class.forName("io.balsa.statemachine.internal.node.StateMachineExports");
+            Class.forName(exports);
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException("Balsa's artifacts have different versions; import balsa-bom", e);
         }

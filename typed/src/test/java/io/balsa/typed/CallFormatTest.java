@@ -1,0 +1,149 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.group.layer.StateLayerException;
+import io.balsa.typed.internal.member.TypedLayer;
+import io.balsa.typed.internal.state.BuildSchema;
+import io.balsa.typed.internal.state.CallFormat;
+import io.balsa.typed.internal.state.SchemaAccess;
+import io.balsa.typed.internal.state.TypedState;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The bytes of calls and results, from other builds and from clients that send anything. */
+class CallFormatTest {
+    private static final BuildSchema<Shop> BUILD = SchemaAccess.buildOf(Shop.SCHEMA);
+
+    /** In CBOR: {@code [1, "Add",} and {@code [1, "Batch",}. */
+    private static final String ADD = "830163416464";
+
+    private static final String BATCH = "8301654261746368";
+    private static final String ITEM = "646974656d";
+    private static final String COUNT = "65636f756e74";
+    private static final String ATTACHMENT = "6a6174746163686d656e74";
+
+    private static Arguments bytes(String name, String hex) {
+        return Arguments.of(name, HexFormat.of().parseHex(hex));
+    }
+
+    static Stream<Arguments> malformed() {
+        String nestedBatch = "bf666f72646572739f82654261746368";
+        return Stream.of(
+                bytes("nothing", ""),
+                bytes("text", "7465613d33"),
+                bytes("a later format", "830263416464a0"),
+                bytes("an unknown command", "830163466f6fa0"),
+                bytes("the name of a class", "8301706a6176612e6c616e672e546872656164a0"),
+                bytes("null", ADD + "f6"),
+                bytes("an unknown component", ADD + "a2" + ITEM + "6161617801"),
+                bytes("another type", ADD + "a1" + ITEM + "01"),
+                bytes("null for a primitive", ADD + "a2" + ITEM + "6161" + COUNT + "f6"),
+                bytes("too large a number", ADD + "a2" + ITEM + "6161" + COUNT + "1bffffffffffffffff"),
+                bytes("what the constructor rejects", ADD + "a0"),
+                bytes("an early end", ADD + "a1" + ITEM),
+                bytes("more bytes", ADD + "a1" + ITEM + "616100"),
+                bytes("references to strings", "d90100" + ADD + "a1" + ITEM + "6161"),
+                bytes("a huge text", ADD + "a1" + ITEM + "7a7ffffff061"),
+                bytes("a huge name", ADD + "a17a7ffffff061"),
+                bytes("a huge binary", BATCH + "a1" + ATTACHMENT + "5a7ffffff000"),
+                bytes("a huge list", BATCH + "a1666f72646572739a7ffffff0"),
+                bytes("nested arrays", "9f".repeat(500_000)),
+                bytes("nested tags", "c6".repeat(500_000)),
+                bytes("nested commands", BATCH + nestedBatch.repeat(50_000)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("malformed")
+    void malformedBytesAreRefused(String name, byte[] bytes) {
+        assertThatThrownBy(() -> new TypedLayer<>(BUILD).validate(bytes), name).isInstanceOf(StateLayerException.class);
+    }
+
+    @Test
+    void aLoggedCommandThatThisBuildCannotReadHaltsInsteadOfBeingDropped() {
+        TypedState<Shop> state = TypedState.adopted(BUILD, new Shop());
+
+        assertThatThrownBy(() -> state.apply(HexFormat.of().parseHex(ADD + "a0")))
+                .hasMessageContaining("an item needs a name");
+    }
+
+    record Receipt(String id) {}
+
+    record Buy() implements Command<Shop, Receipt> {
+        @Override
+        public Receipt apply(Shop shop) {
+            return new Receipt("r");
+        }
+    }
+
+    enum Currency {
+        EUR
+    }
+
+    @StoredAs("Receipt")
+    record LongerReceipt(String id, Map<String, List<Currency>> taxes) {}
+
+    @StoredAs("Buy")
+    record BuyWithTaxes() implements Command<Shop, LongerReceipt> {
+        @Override
+        public LongerReceipt apply(Shop shop) {
+            return new LongerReceipt("r", Map.of("vat", List.of(Currency.EUR)));
+        }
+    }
+
+    private static <R> R callAcross(Command<Shop, R> command, Class<?> ofMember) {
+        CallFormat caller =
+                SchemaAccess.buildOf(Schema.of(Shop::new, command.getClass())).format();
+        var member = TypedState.adopted(SchemaAccess.buildOf(Schema.of(Shop::new, ofMember)), new Shop());
+        return caller.result(command, member.apply(caller.encode(command)));
+    }
+
+    @Test
+    void aResultMayHaveMoreOrFewerComponentsThanItsCallerKnows() {
+        assertThat(callAcross(new Buy(), BuyWithTaxes.class)).isEqualTo(new Receipt("r"));
+        assertThat(callAcross(new BuyWithTaxes(), Buy.class)).isEqualTo(new LongerReceipt("r", Map.of()));
+    }
+
+    record Rank() implements Command<Shop, TreeSet<String>> {
+        @Override
+        public TreeSet<String> apply(Shop shop) {
+            return new TreeSet<>(Comparator.reverseOrder());
+        }
+    }
+
+    @Test
+    void aResultThatCannotTravelSaysThatTheCommandWasApplied() {
+        assertThatThrownBy(() -> callAcross(new Rank(), Rank.class))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageStartingWith("Rank was applied, but its result is lost");
+    }
+
+    record Anything() implements Command<Shop, Object> {
+        @Override
+        public Object apply(Shop shop) {
+            return 1;
+        }
+    }
+
+    @Test
+    void aWrongCallIsRefusedAtTheStart() {
+        assertThatThrownBy(() -> Schema.of(Shop::new, String.class))
+                .hasMessageContaining("either a Command or a Query");
+        assertThatThrownBy(() -> Schema.of(Shop::new, BankBuilds.Put.class))
+                .hasMessage("Put: it is for the state Book, and not for Shop");
+        assertThatThrownBy(() -> Schema.of(Shop::new, Anything.class))
+                .hasMessageStartingWith("the result of Anything: java.lang.Object");
+        assertThatThrownBy(() -> Schema.of(Shop::new, Buy.class, BuyWithTaxes.class))
+                .hasMessageContaining("have the same name");
+    }
+}

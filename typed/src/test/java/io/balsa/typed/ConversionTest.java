@@ -1,0 +1,152 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.typed.internal.state.SchemaAccess;
+import io.balsa.typed.internal.state.TypedState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** An adoption changes the state in place, wherever a changed type is held. */
+@SuppressWarnings({"UnusedVariable", "SameNameButDifferent"}) // Builds have equal names.
+class ConversionTest {
+    record Key(String id) {}
+
+    static final class Cell {
+        long value;
+    }
+
+    static class Holders<K, C> {
+        final Map<K, C> byKey = new HashMap<>();
+        final Map<String, K> byName = new TreeMap<>();
+        final Set<K> sorted = new TreeSet<>(Comparator.comparing(String::valueOf));
+        List<K> immutable = List.of();
+        Optional<K> optional = Optional.empty();
+        C shared;
+    }
+
+    static final class Store extends Holders<Key, Cell> {
+        Key[] array = {new Key("a")};
+    }
+
+    @StoredAs("Key")
+    record LongerKey(String id, int shard) {}
+
+    @StoredAs("Cell")
+    static final class LargerCell {
+        long value;
+        final List<String> history = new ArrayList<>(List.of("created"));
+    }
+
+    @StoredAs("Store")
+    static final class LargerStore extends Holders<LongerKey, LargerCell> {
+        LongerKey[] array = {};
+        UUID id = UUID.randomUUID();
+    }
+
+    @StoredAs("Key")
+    record ShorterKey(String id, @Retired int shard) {}
+
+    @StoredAs("Store")
+    static final class ShrinkingStore extends Holders<ShorterKey, LargerCell> {
+        ShorterKey[] array = {};
+        UUID id;
+    }
+
+    private static <S> TypedState<S> restored(Schema<S> schema, byte[] snapshot) throws IOException {
+        TypedState<S> state = new TypedState<>(SchemaAccess.buildOf(schema), _ -> {});
+        state.readState(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        return state;
+    }
+
+    private static byte[] snapshotOf(TypedState<?> state) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        state.writeState(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void copiesAgreeAfterTheAdoptionWhateverEachWroteIntoNewMembers() throws IOException {
+        Store old = new Store();
+        old.shared = new Cell();
+        old.shared.value = 5;
+        old.byKey.put(new Key("a"), old.shared);
+        byte[] snapshot = Snapshots.write(Schema.of(Store::new), old);
+        Schema<LargerStore> schema = Schema.of(LargerStore::new);
+        List<TypedState<LargerStore>> copies = List.of(restored(schema, snapshot), restored(schema, snapshot));
+        for (int i = 0; i < copies.size(); i++) {
+            LargerStore store = copies.get(i).value();
+            LongerKey key = new LongerKey("b", i);
+            store.byKey.put(key, store.shared);
+            store.byName.put("b", key);
+            store.sorted.add(key);
+            store.immutable = List.of(key);
+            store.optional = Optional.of(key);
+            store.array[0] = key;
+            store.shared.history.add("copy " + i);
+        }
+        LargerStore second = copies.get(1).value();
+        LargerCell cell = second.shared;
+
+        byte[] adoption = copies.getFirst().plan().command().orElseThrow();
+        copies.forEach(copy -> copy.apply(adoption));
+
+        assertThat(snapshotOf(copies.get(1))).isEqualTo(snapshotOf(copies.get(0)));
+        assertThat(second.byKey.get(new LongerKey("b", 0))).isSameAs(cell).isSameAs(second.shared);
+        assertThat(cell.value).isEqualTo(5);
+        assertThat(cell.history).containsExactly("created");
+        assertThat(copies.get(1).plan().command()).isEmpty();
+    }
+
+    @Test
+    void aRetiredComponentStaysWhileKeysDifferByIt() throws IOException {
+        LargerStore store = new LargerStore();
+        store.byKey.put(new LongerKey("a", 1), null);
+        store.byKey.put(new LongerKey("a", 2), null);
+        var state = restored(Schema.of(ShrinkingStore::new), Snapshots.write(Schema.of(LargerStore::new), store));
+
+        assertThat(state.plan().command()).isEmpty();
+        assertThat(state.plan().obstacle().orElseThrow())
+                .contains("a retired member by which the keys of a Map<Key, Cell> differ");
+    }
+
+    @Test
+    void anAdoptionDropsNothingThatACommandHasStoredSinceItsPlan() throws IOException {
+        var schema = Schema.of(BankBuilds.WithRetiredConstant::new);
+        var state = restored(schema, Snapshots.write(Schema.of(BankBuilds.Bank::new), new BankBuilds.Bank()));
+        byte[] adoption = state.plan().command().orElseThrow();
+
+        state.value().put("bob", false, 1);
+        state.apply(adoption);
+
+        assertThat(Snapshots.read(schema, snapshotOf(state)).users.get("bob").tier())
+                .isEqualTo(BankBuilds.RetiringTier.IRON);
+    }
+
+    @Test
+    void anAdoptionOfAnotherBaseHasNoEffect() throws IOException {
+        var schema = Schema.of(BankBuilds.Bank::new);
+        var state = new TypedState<>(SchemaAccess.buildOf(schema), _ -> {});
+        byte[] first = state.plan().command().orElseThrow();
+        state.apply(first);
+        state.value().put("ann", true, 5);
+
+        state.apply(first);
+
+        assertThat(state.value().total).isEqualTo(5);
+    }
+}

@@ -1,0 +1,146 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.typed.SampleStates.Scene;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each state either comes back exactly, or is refused with the name of its field. */
+class StateShapesTest {
+    /** What the types or the constructor show, by the beginning of the message. */
+    private static final Map<String, String> REFUSED_AT_THE_START = Map.ofEntries(
+            Map.entry("NonFinalComparator", "NonFinalComparator.m: only the collection of a final field"),
+            Map.entry("NoDefaultConstructor", "NoDefaultConstructor.l: Owned must be a record, or a static class"),
+            Map.entry("SubclassInField", "SubclassInField.l: Animal may have unknown subclasses"),
+            Map.entry("ObjectValues", "ObjectValues.m: java.lang.Object is not supported"),
+            Map.entry("OpenInterface", "OpenInterface.s: Shape may have unknown subclasses"),
+            Map.entry("SeededRandom", "SeededRandom.r: java.util.Random is not supported"),
+            Map.entry("Atomic", "Atomic.n: java.util.concurrent.atomic.AtomicLong is not supported"),
+            Map.entry("KeySetView", "KeySetView.keys: a restore can't refill"),
+            Map.entry("FinalNumber", "FinalNumber.limit: a restore can't set a final long"),
+            Map.entry("SharedStore", "SharedStore.m: all objects of SharedStore share it"),
+            Map.entry("EndlessGenerics", "Nest<List<"));
+
+    /** What only a value shows. */
+    private static final Map<String, String> REFUSED_IN_A_SNAPSHOT = Map.of(
+            "NestedComparator", "NestedComparator.m: only the collection of a final field",
+            "NestedAccessOrder", "NestedAccessOrder.l: only the map of a final field",
+            "DeepChain", "Node.next: its values are nested more than 500 levels deep",
+            "ChangingConstructor", "Salted.s: the constructor changes it again",
+            "CheckedThenEmptied", "CheckedThenEmptied.c: the constructor of Cart throws",
+            "SharesWithCopyingRecord", "SharesWithCopyingRecord.b: its object is shared with a record",
+            "TiesInHashSet", "TiesInHashSet.s: two of its keys have the same content",
+            "ReadOnlyView", "ReadOnlyView.l: it holds a java.util.Collections$Unmodifiable");
+
+    /** The guide leaves these to the application, and the simulator finds them. */
+    private static final Set<String> UNDETECTED = Set.of("HashIterated", "EagerTransient");
+
+    static Stream<String> exact() {
+        return Arrays.stream(SampleStates.class.getDeclaredClasses())
+                .filter(type -> Scene.class.isAssignableFrom(type) && !type.isInterface())
+                .map(Class::getSimpleName)
+                .filter(name -> !REFUSED_AT_THE_START.containsKey(name)
+                        && !REFUSED_IN_A_SNAPSHOT.containsKey(name)
+                        && !UNDETECTED.contains(name))
+                .sorted();
+    }
+
+    static Set<String> refusedAtTheStart() {
+        return REFUSED_AT_THE_START.keySet();
+    }
+
+    static Set<String> refusedInASnapshot() {
+        return REFUSED_IN_A_SNAPSHOT.keySet();
+    }
+
+    static Set<String> undetected() {
+        return UNDETECTED;
+    }
+
+    private static Scene create(String name) {
+        try {
+            return Class.forName(SampleStates.class.getName() + "$" + name)
+                    .asSubclass(Scene.class)
+                    .getDeclaredConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Scene filled(String name) {
+        Scene scene = create(name);
+        scene.fill();
+        return scene;
+    }
+
+    @ParameterizedTest
+    @MethodSource("exact")
+    void aRestoredStateGoesOnLikeTheLiveOne(String name) {
+        Schema<Scene> schema = Schema.of(() -> create(name));
+        Scene live = filled(name);
+        byte[] snapshot = Snapshots.write(schema, live);
+
+        Scene restored = Snapshots.read(schema, snapshot);
+
+        assertThat(Arrays.mismatch(Snapshots.write(schema, restored), snapshot)).isEqualTo(-1);
+        assertThat(String.valueOf(restored.go())).isEqualTo(String.valueOf(live.go()));
+        assertThat(Arrays.mismatch(Snapshots.write(schema, restored), Snapshots.write(schema, live)))
+                .isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusedAtTheStart")
+    void aTypeThatWouldNotComeBackIsRefusedAtTheStart(String name) {
+        assertThatThrownBy(() -> Schema.of(() -> create(name)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(REFUSED_AT_THE_START.get(name));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusedInASnapshot")
+    void aValueThatWouldNotComeBackFailsItsSnapshot(String name) {
+        Schema<Scene> schema = Schema.of(() -> create(name));
+
+        assertThatThrownBy(() -> Snapshots.write(schema, filled(name)))
+                .hasMessageStartingWith(REFUSED_IN_A_SNAPSHOT.get(name));
+    }
+
+    @ParameterizedTest
+    @MethodSource("undetected")
+    void hashOrderAndTransientFieldsAreNotRestored(String name) {
+        Schema<Scene> schema = Schema.of(() -> create(name));
+        Scene live = filled(name);
+
+        Scene restored = Snapshots.read(schema, Snapshots.write(schema, live));
+
+        assertThat(String.valueOf(restored.go())).isNotEqualTo(String.valueOf(live.go()));
+    }
+
+    @Test
+    void aStateMustBeANewObjectOfAClassOfTheApplication() {
+        Scene only = create("TreeAsMap");
+
+        assertThatThrownBy(() -> Schema.of(() -> only)).hasMessageContaining("must return a new object");
+        assertThatThrownBy(() -> Schema.of(TreeMap::new)).hasMessageContaining("a named class of your own");
+        assertThatThrownBy(() -> Schema.of(() -> new SampleStates.Point(1, 2)))
+                .hasMessageContaining("a named class of your own");
+    }
+
+    @Test
+    void theProbeForAccessOrderLeavesTheMapAsItWas() {
+        var state = (SampleStates.NestedAccessOrder) filled("NestedAccessOrder");
+
+        assertThatThrownBy(() -> Snapshots.write(Schema.of(SampleStates.NestedAccessOrder::new), state))
+                .hasMessageContaining("access order");
+        assertThat(state.l.getFirst().keySet()).containsExactly("a", "b");
+    }
+}

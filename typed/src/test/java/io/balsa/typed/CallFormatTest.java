@@ -3,6 +3,12 @@ package io.balsa.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Random;
+import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
+import io.balsa.testrules.TestSeeds;
+import io.balsa.typed.Shop.Batch;
+import io.balsa.typed.Shop.Add;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.typed.internal.member.TypedLayer;
@@ -75,6 +81,28 @@ class CallFormatTest {
 
         assertThatThrownBy(() -> state.apply(HexFormat.of().parseHex(ADD + "a0")))
                 .hasMessageContaining("an item needs a name");
+    }
+
+    @Tag("random")
+    @Test
+    void messagesOfAnySizeComeBackAndABadOneHarmsNoOther() {
+        Random random = new Random(TestSeeds.seed());
+        CallFormat format = BUILD.format();
+        for (int i = 0; i < 500; i++) {
+            String item = "a" + List.of("a", "\u00E9", "\u20AC", "\uD83D\uDE00").get(random.nextInt(4)).repeat(random.nextInt(1 << random.nextInt(17)));
+            byte[] attachment = new byte[random.nextInt(1 << random.nextInt(20))];
+            random.nextBytes(attachment);
+            byte[] bytes = format.encode(new Batch(List.of(new Add(item, i)), attachment));
+            byte[] spoiled = Arrays.copyOf(bytes, bytes.length + (random.nextBoolean() ? 1 : -1 - random.nextInt(20)));
+
+            if (random.nextBoolean()) {
+                assertThatThrownBy(() -> format.decodeCommand(spoiled, _ -> true)).isInstanceOf(RuntimeException.class);
+            }
+            Batch decoded = (Batch) format.decodeCommand(bytes, _ -> true);
+
+            assertThat(decoded.orders()).containsExactly(new Add(item, i));
+            assertThat(Arrays.mismatch(decoded.attachment(), attachment)).isEqualTo(-1);
+        }
     }
 
     record Receipt(String id) {}

@@ -1,5 +1,9 @@
 package io.balsa.raft.internal.group;
 
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.BooleanSupplier;
+import io.balsa.raft.port.Responses;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -270,11 +274,24 @@ public final class GroupAssembly<M> {
     /** A follower whose validator hangs must still direct clients to the leader, which validates their commands itself. */
     private RaftService unlessHung(RaftService validation, RaftNode node, RaftOptions options) {
         long toleranceNanos = Vitals.toleranceNanos(options.electionTimeout());
-        return request -> request instanceof ClientRequest.Propose
-                        && activities.nanosIn(Part.VALIDATOR) >= toleranceNanos
-                        && node.status().role() != Role.LEADER
-                ? CompletableFuture.completedFuture(new ClientResponse.NotLeader(node.leader()))
-                : validation.submit(request);
+        BooleanSupplier isHungFollower =
+                () -> activities.nanosIn(Part.VALIDATOR) >= toleranceNanos && node.status().role() != Role.LEADER;
+        return new RaftService() {
+            @Override
+            public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+                return request instanceof ClientRequest.Propose && isHungFollower.getAsBoolean()
+                        ? CompletableFuture.completedFuture(new ClientResponse.NotLeader(node.leader()))
+                        : validation.submit(request);
+            }
+
+            // The application's own validator may be slow, so it holds up no command that it has passed.
+            @Override
+            public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
+                return description.validator.isPresent() || isHungFollower.getAsBoolean()
+                        ? RaftService.super.submitAll(commands, responses)
+                        : validation.submitAll(commands, responses);
+            }
+        };
     }
 
     private Optional<CommandValidation> validationBefore(RaftService service, RaftOptions options) {

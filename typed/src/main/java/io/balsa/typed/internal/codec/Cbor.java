@@ -52,8 +52,12 @@ public final class Cbor {
         }
     }
 
+    static JsonGenerator generator(OutputStream output) {
+        return FACTORY.createGenerator(ObjectWriteContext.empty(), output);
+    }
+
     public static void write(OutputStream output, Consumer<JsonGenerator> content) {
-        try (JsonGenerator to = FACTORY.createGenerator(ObjectWriteContext.empty(), output)) {
+        try (JsonGenerator to = generator(output)) {
             content.accept(to);
         }
     }

@@ -23,7 +23,9 @@ public final class ValueReader {
     /** The objects so far, by their IDs; null in a message. */
     private final List<Object> objects;
 
-    private final BitSet unfinished = new BitSet(0);
+    /** The IDs of those whose content is being read; null in a message. */
+    private final BitSet unfinished;
+
     private final List<Runnable> deferred = new ArrayList<>();
     private final int maxDepth;
     private int depth;
@@ -35,6 +37,7 @@ public final class ValueReader {
         this.schema = schema;
         this.skipsUnknownMembers = skipsUnknown;
         this.objects = objects;
+        this.unfinished = objects == null ? null : new BitSet();
         this.maxDepth = maxDepth;
     }
 
@@ -134,11 +137,8 @@ public final class ValueReader {
         deferred.add(filling);
     }
 
-    /** Requires the end of the bytes, and completes the values. */
+    /** Completes the values that were read. */
     public void finish() {
-        if (from.nextToken() != null) {
-            throw new UnfitValueException("more bytes follow the value");
-        }
         deferred.forEach(Runnable::run);
     }
 }

@@ -39,7 +39,7 @@ public final class ValueWriter {
 
     /** The bytes by which a key of a hash collection is sorted. */
     byte[] sortKeyOf(Object key, Codec codec) {
-        return Cbor.bytes(bytes -> {
+        return MessageStreams.write(bytes -> {
             ValueWriter out = new ValueWriter(bytes, schema, null, true);
             out.depth = isSortKey ? depth : 0;
             codec.write(key, out);

@@ -4,7 +4,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.typed.RejectedException;
-import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.MessageStreams;
 import io.balsa.typed.internal.codec.Codec;
 import io.balsa.typed.internal.codec.NotInSchemaException;
 import io.balsa.typed.internal.codec.SchemaLine;
@@ -37,6 +37,8 @@ public final class CallFormat {
 
     private static final Codec TEXT = new TypeWalk().of(TypeUse.of(String.class));
 
+    private record Response(int outcome, Object value) {}
+
     private final Map<Class<?>, CallType> byClass = new HashMap<>();
     private final Map<String, CallType> byTag = new HashMap<>();
 
@@ -59,7 +61,7 @@ public final class CallFormat {
     /** @throws IllegalArgumentException if the call is not in the schema, or has a value that would not come back */
     public byte[] encode(Object call) {
         CallType type = typeOf(call);
-        return Cbor.bytes(to -> {
+        return MessageStreams.write(to -> {
             to.writeStartArray(null, 3).writeNumber(VERSION).writeString(type.tag());
             type.codec().write(call, ValueWriter.ofMessage(to));
             to.writeEndArray();
@@ -81,7 +83,7 @@ public final class CallFormat {
     }
 
     private Object decode(byte[] bytes, boolean isCommand, Predicate<SchemaLine> schema) {
-        try (JsonParser from = Cbor.parser(bytes)) {
+        return MessageStreams.read(bytes, from -> {
             ValueReader in = ValueReader.ofRequest(from, schema);
             readVersion(in);
             String tag = in.next(JsonToken.VALUE_STRING).getString();
@@ -96,7 +98,7 @@ public final class CallFormat {
             in.next(JsonToken.END_ARRAY);
             in.finish();
             return call;
-        }
+        });
     }
 
     static void readVersion(ValueReader in) {
@@ -127,7 +129,7 @@ public final class CallFormat {
     }
 
     private static byte[] response(int outcome, Codec codec, Object value) {
-        return Cbor.bytes(to -> {
+        return MessageStreams.write(to -> {
             to.writeStartArray(null, 3).writeNumber(VERSION).writeNumber(outcome);
             codec.write(value, ValueWriter.ofMessage(to));
             to.writeEndArray();
@@ -145,21 +147,16 @@ public final class CallFormat {
     @SuppressWarnings("unchecked") // The codec was made for the type that the call declares.
     public <R> R result(Object call, byte[] response) {
         CallType type = typeOf(call);
-        int outcome;
-        Object value;
-        try (JsonParser from = Cbor.parser(response)) {
-            ValueReader in = ValueReader.ofResult(from);
-            readVersion(in);
-            outcome = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
-            value = (outcome == RETURNED ? type.result() : TEXT).readNext(in);
-            in.next(JsonToken.END_ARRAY);
-            in.finish();
+        Response decoded;
+        try {
+            decoded = MessageStreams.read(response, from -> readResponse(type, ValueReader.ofResult(from)));
         } catch (NotInSchemaException unknown) {
             throw lostResult(type, "this build does not know " + unknown.getMessage());
         } catch (RuntimeException unreadable) {
             throw lostResult(type, "this build can't read it: " + unreadable.getMessage());
         }
-        return switch (outcome) {
+        Object value = decoded.value();
+        return switch (decoded.outcome()) {
             case RETURNED -> (R) value;
             case REJECTED -> throw new RejectedException((String) value);
             case NOT_IN_SCHEMA ->
@@ -167,6 +164,15 @@ public final class CallFormat {
                         + " must wait until all members run the same build; a member that is down delays that");
             default -> throw lostResult(type, (String) value);
         };
+    }
+
+    private static Response readResponse(CallType type, ValueReader in) {
+        readVersion(in);
+        int outcome = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
+        Object value = (outcome == RETURNED ? type.result() : TEXT).readNext(in);
+        in.next(JsonToken.END_ARRAY);
+        in.finish();
+        return new Response(outcome, value);
     }
 
     /** The future of {@link #result}. Its failures are not wrapped, like those of the response. */

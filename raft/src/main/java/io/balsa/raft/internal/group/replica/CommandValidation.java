@@ -1,5 +1,8 @@
 package io.balsa.raft.internal.group.replica;
 
+import java.util.Collections;
+import java.util.function.IntConsumer;
+import io.balsa.raft.port.Responses;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.health.ValidatorProbe;
@@ -33,12 +36,30 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
 
     private static final ClientResponse LEADERSHIP_ENDED = new ClientResponse.NotLeader(Optional.empty());
 
-    /** @param next the node, or the service of the leadership to which the command is bound */
+    /**
+     * A run of commands, or a single one.
+     *
+     * @param next the node, or the service of the leadership to which the command is bound
+     * @param single the response of a single command, which a change of leadership may complete early; null for a run
+     */
     private record Pending(
-            ClientRequest.Propose command,
+            List<ClientRequest.Propose> commands,
             RaftService next,
-            CompletableFuture<ClientResponse> response,
-            long queuedNanos) {}
+            Responses responses,
+            CompletableFuture<ClientResponse> single,
+            long queuedNanos) {
+        long bytes() {
+            long bytes = 0;
+            for (ClientRequest.Propose command : commands) {
+                bytes += command.command().length;
+            }
+            return bytes;
+        }
+
+        void answerAll(ClientResponse response) {
+            responses.take(0, Collections.nCopies(commands.size(), response));
+        }
+    }
 
     private record Probe(byte[] payload, long leaderNanos) {}
 
@@ -58,6 +79,7 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
 
     // Guarded by this.
     private final Queue<Pending> queue = new ArrayDeque<>();
+    private long queuedCommands;
     private long queuedBytes;
     private boolean isClosed;
 
@@ -118,37 +140,62 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
                     .filter(pending -> !pending.next().equals(node))
                     .toList();
         }
-        lapsed.forEach(pending -> pending.response().complete(LEADERSHIP_ENDED));
+        lapsed.forEach(pending -> pending.answerAll(LEADERSHIP_ENDED));
         return ofLeadership == null ? null : request -> submit(request, ofLeadership);
     }
 
     private CompletableFuture<ClientResponse> submit(ClientRequest request, RaftService next) {
-        if (!(request instanceof ClientRequest.Propose command)
-                || SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes()) {
+        if (!(request instanceof ClientRequest.Propose command) || isTooLarge(command)) {
             return next.submit(request);
         }
-        Pending pending = new Pending(command, next, new CompletableFuture<>(), System.nanoTime());
+        CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+        Responses responses = (_, only) -> response.complete(only.getFirst());
+        enqueue(new Pending(List.of(command), next, responses, response, System.nanoTime()));
+        return response;
+    }
+
+    /** Keeps the run together, so its first commands wait for the validation of its last. */
+    @Override
+    public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
+        enqueue(new Pending(commands, node, responses, null, System.nanoTime()));
+        return _ -> {};
+    }
+
+    /** The node rejects such a command itself. */
+    private boolean isTooLarge(ClientRequest.Propose command) {
+        return SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes();
+    }
+
+    private void enqueue(Pending pending) {
+        Optional<ClientResponse> refusal = tryToEnqueue(pending);
+        refusal.ifPresentOrElse(pending::answerAll, slot::signal);
+    }
+
+    private Optional<ClientResponse> tryToEnqueue(Pending pending) {
         synchronized (this) {
             if (isClosed) {
-                return CompletableFuture.completedFuture(CLOSED);
+                return Optional.of(CLOSED);
             }
-            if (!next.equals(node) && !next.equals(leadership)) {
-                return CompletableFuture.completedFuture(LEADERSHIP_ENDED);
+            if (!pending.next().equals(node) && !pending.next().equals(leadership)) {
+                return Optional.of(LEADERSHIP_ENDED);
             }
-            if (queue.size() >= options.maxPendingProposals() || queuedBytes >= options.maxUncommittedBytes()) {
-                return CompletableFuture.completedFuture(new ClientResponse.Busy(
+            if (queuedCommands >= options.maxPendingProposals() || queuedBytes >= options.maxUncommittedBytes()) {
+                return Optional.of(new ClientResponse.Busy(
                         "too many commands wait for the validator (maxPendingProposals, maxUncommittedBytes)"));
             }
             queue.add(pending);
-            queuedBytes += command.command().length;
+            queuedCommands += pending.commands().size();
+            queuedBytes += pending.bytes();
+            return Optional.empty();
         }
-        slot.signal();
-        return pending.response();
     }
 
     private synchronized Pending next() {
         Pending pending = queue.poll();
-        queuedBytes -= pending == null ? 0 : pending.command().command().length;
+        if (pending != null) {
+            queuedCommands -= pending.commands().size();
+            queuedBytes -= pending.bytes();
+        }
         current = pending;
         return pending;
     }
@@ -160,37 +207,64 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
         if (pending == null) {
             return 0;
         }
-        if (pending.response().isDone()) {
-            return 1;
+        if (pending.single() == null) {
+            passRun(pending);
+        } else if (!pending.single().isDone()) {
+            passSingle(pending);
         }
-        long startNanos = System.nanoTime();
-        byte[] payload = pending.command().command();
-        boolean isCopy = SessionCommand.areCopies(payload, slowCommand);
-        Optional<ClientResponse> rejection = isCopy ? slowRejection : validate(payload);
-        long endNanos = System.nanoTime();
-        if (endNanos - startNanos >= SLOW_NANOS) {
-            slowCommand = payload;
-            slowRejection = rejection;
-        }
-        if (rejection.isEmpty()) {
-            rejection = gate.apply(payload);
+        return 1;
+    }
+
+    private void passRun(Pending run) {
+        List<ClientRequest.Propose> commands = run.commands();
+        int first = 0;
+        for (int i = 0; i <= commands.size(); i++) {
+            boolean isEnd = i == commands.size();
+            Optional<ClientResponse> rejection = isEnd ? Optional.empty() : check(commands.get(i));
+            if (isEnd || rejection.isPresent()) {
+                if (first < i) {
+                    node.submitAll(commands.subList(first, i), run.responses().from(first));
+                }
+                if (!isEnd) {
+                    run.responses().take(i, List.of(rejection.get()));
+                }
+                first = i + 1;
+            }
         }
         synchronized (this) {
             current = null;
         }
-        if (rejection.isPresent()) {
-            pending.response().complete(rejection.get());
-        } else {
-            CompletableFuture<?> unused = pending.next()
-                    .submit(pending.command())
-                    .thenAccept(response -> {
-                        if (!isCopy && response instanceof ClientResponse.Applied applied) {
-                            probes.validated(applied.index(), endNanos - startNanos, endNanos - pending.queuedNanos());
-                        }
-                        pending.response().complete(response);
-                    });
+    }
+
+    private Optional<ClientResponse> check(ClientRequest.Propose command) {
+        return isTooLarge(command) ? Optional.empty() : validate(command.command()).or(() -> gate.apply(command.command()));
+    }
+
+    private void passSingle(Pending pending) {
+        long startNanos = System.nanoTime();
+        ClientRequest.Propose command = pending.commands().getFirst();
+        byte[] payload = command.command();
+        boolean isCopy = SessionCommand.areCopies(payload, slowCommand);
+        Optional<ClientResponse> verdict = isCopy ? slowRejection : validate(payload);
+        long endNanos = System.nanoTime();
+        if (endNanos - startNanos >= SLOW_NANOS) {
+            slowCommand = payload;
+            slowRejection = verdict;
         }
-        return 1;
+        Optional<ClientResponse> rejection = verdict.or(() -> gate.apply(payload));
+        synchronized (this) {
+            current = null;
+        }
+        if (rejection.isPresent()) {
+            pending.answerAll(rejection.get());
+        } else {
+            CompletableFuture<?> unused = pending.next().submit(command).thenAccept(response -> {
+                if (!isCopy && response instanceof ClientResponse.Applied applied) {
+                    probes.validated(applied.index(), endNanos - startNanos, endNanos - pending.queuedNanos());
+                }
+                pending.answerAll(response);
+            });
+        }
     }
 
     /** Probes take at most a quarter of the time, since this member's own commands wait for them. */
@@ -231,7 +305,7 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
             isClosed = true;
         }
         for (Pending pending = next(); pending != null; pending = next()) {
-            pending.response().complete(CLOSED);
+            pending.answerAll(CLOSED);
         }
     }
 

@@ -42,6 +42,8 @@ class DocumentsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, server, EmbeddingExample",
+        "docs/guide/library.md, server, TypedBank",
+        "docs/guide/library.md, server, TypedHolds",
         "docs/reference/byte-states.md, server, Prices",
         "docs/reference/byte-states.md, raft, Payments",
         "docs/reference/library-reference.md, raft, OrderNumbers",

@@ -33,10 +33,10 @@ class ReadmeIT {
     }
 
     @Test
-    void theCounterKeepsItsStateOverARestart() throws Exception {
+    void theBankKeepsItsStateOverARestart() throws Exception {
         String program = javaBlockWith(TRIAL_ADDRESS).replace(TRIAL_ADDRESS, "localhost:" + LocalPorts.free());
-        assertThat(outputOf("Counter.java", program)).isEqualToIgnoringNewLines("1");
-        assertThat(outputOf("Counter.java", program)).isEqualToIgnoringNewLines("2");
+        assertThat(outputOf("Bank.java", program)).isEqualToIgnoringNewLines("500");
+        assertThat(outputOf("Bank.java", program)).isEqualToIgnoringNewLines("1000");
     }
 
     private static String javaBlockWith(String text) throws IOException {

@@ -3,25 +3,25 @@ package io.balsa.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Random;
-import java.util.Arrays;
-import org.junit.jupiter.api.Tag;
-import io.balsa.testrules.TestSeeds;
-import io.balsa.typed.Shop.Batch;
-import io.balsa.typed.Shop.Add;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.group.layer.StateLayerException;
+import io.balsa.testrules.TestSeeds;
+import io.balsa.typed.Shop.Add;
+import io.balsa.typed.Shop.Batch;
 import io.balsa.typed.internal.member.TypedLayer;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.CallFormat;
 import io.balsa.typed.internal.state.SchemaAccess;
 import io.balsa.typed.internal.state.TypedState;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -89,14 +89,18 @@ class CallFormatTest {
         Random random = new Random(TestSeeds.seed());
         CallFormat format = BUILD.format();
         for (int i = 0; i < 500; i++) {
-            String item = "a" + List.of("a", "\u00E9", "\u20AC", "\uD83D\uDE00").get(random.nextInt(4)).repeat(random.nextInt(1 << random.nextInt(17)));
+            String item = "a"
+                    + List.of("a", "\u00E9", "\u20AC", "\uD83D\uDE00")
+                            .get(random.nextInt(4))
+                            .repeat(random.nextInt(1 << random.nextInt(17)));
             byte[] attachment = new byte[random.nextInt(1 << random.nextInt(20))];
             random.nextBytes(attachment);
             byte[] bytes = format.encode(new Batch(List.of(new Add(item, i)), attachment));
             byte[] spoiled = Arrays.copyOf(bytes, bytes.length + (random.nextBoolean() ? 1 : -1 - random.nextInt(20)));
 
             if (random.nextBoolean()) {
-                assertThatThrownBy(() -> format.decodeCommand(spoiled, _ -> true)).isInstanceOf(RuntimeException.class);
+                assertThatThrownBy(() -> format.decodeCommand(spoiled, _ -> true))
+                        .isInstanceOf(RuntimeException.class);
             }
             Batch decoded = (Batch) format.decodeCommand(bytes, _ -> true);
 

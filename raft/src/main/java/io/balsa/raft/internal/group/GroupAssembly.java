@@ -1,9 +1,5 @@
 package io.balsa.raft.internal.group;
 
-import java.util.List;
-import java.util.function.IntConsumer;
-import java.util.function.BooleanSupplier;
-import io.balsa.raft.port.Responses;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -42,13 +38,17 @@ import io.balsa.raft.internal.state.hosted.HostHeartbeats;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Responses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -274,8 +274,8 @@ public final class GroupAssembly<M> {
     /** A follower whose validator hangs must still direct clients to the leader, which validates their commands itself. */
     private RaftService unlessHung(RaftService validation, RaftNode node, RaftOptions options) {
         long toleranceNanos = Vitals.toleranceNanos(options.electionTimeout());
-        BooleanSupplier isHungFollower =
-                () -> activities.nanosIn(Part.VALIDATOR) >= toleranceNanos && node.status().role() != Role.LEADER;
+        BooleanSupplier isHungFollower = () -> activities.nanosIn(Part.VALIDATOR) >= toleranceNanos
+                && node.status().role() != Role.LEADER;
         return new RaftService() {
             @Override
             public CompletableFuture<ClientResponse> submit(ClientRequest request) {

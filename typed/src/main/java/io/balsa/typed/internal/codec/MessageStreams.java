@@ -106,7 +106,9 @@ public final class MessageStreams {
         input.feed(message);
         T value = content.apply(input.parser);
         // So no byte of one client's message can ever be read as a part of the next.
-        if (input.available() > 0 || input.parser.releaseBuffered(DISCARD) != 0 || !input.parser.streamReadContext().inRoot()) {
+        if (input.available() > 0
+                || input.parser.releaseBuffered(DISCARD) != 0
+                || !input.parser.streamReadContext().inRoot()) {
             throw new UnfitValueException("more bytes follow the value");
         }
         input.feed(NO_BYTES);

@@ -20,7 +20,7 @@ abstract class MutableCodec extends Codec {
      */
     abstract Object getContent(Object target, ValueReader in);
 
-    /** False for an object that nobody can change, so that sharing it has no effect. */
+    /** False for an object that never changes, so that sharing it has no effect. */
     boolean isMutable(Object value) {
         return true;
     }

@@ -4,8 +4,8 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.typed.RejectedException;
-import io.balsa.typed.internal.codec.MessageStreams;
 import io.balsa.typed.internal.codec.Codec;
+import io.balsa.typed.internal.codec.MessageStreams;
 import io.balsa.typed.internal.codec.NotInSchemaException;
 import io.balsa.typed.internal.codec.SchemaLine;
 import io.balsa.typed.internal.codec.TypeUse;
@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**

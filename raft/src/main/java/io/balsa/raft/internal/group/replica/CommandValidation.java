@@ -1,8 +1,5 @@
 package io.balsa.raft.internal.group.replica;
 
-import java.util.Collections;
-import java.util.function.IntConsumer;
-import io.balsa.raft.port.Responses;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.health.ValidatorProbe;
@@ -13,7 +10,9 @@ import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Responses;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -22,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -237,7 +237,9 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
     }
 
     private Optional<ClientResponse> check(ClientRequest.Propose command) {
-        return isTooLarge(command) ? Optional.empty() : validate(command.command()).or(() -> gate.apply(command.command()));
+        return isTooLarge(command)
+                ? Optional.empty()
+                : validate(command.command()).or(() -> gate.apply(command.command()));
     }
 
     private void passSingle(Pending pending) {

@@ -34,6 +34,7 @@ public final class Dialer {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        ChannelAllocator.install(channel);
                         initializer.accept(channel);
                     }
                 });

@@ -84,6 +84,7 @@ public final class Listener {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        ChannelAllocator.install(channel);
                         channel.config().setRecvByteBufAllocator(new ReadQuota(System::nanoTime, FloodQueue::of));
                         listener.add(channel);
                         initializer.accept(channel);

@@ -52,6 +52,7 @@ class ReadmeIT {
         try (JarProcess process = JarProcess.startSource(directory, source)) {
             Cli.Result result = process.awaitEnd();
             assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(result.err()).as("Java's warnings").doesNotContain("WARNING:");
             return result.out();
         }
     }

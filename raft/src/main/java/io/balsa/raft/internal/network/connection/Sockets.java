@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /**
  * Chooses how event loops wait for the network. A node uses epoll where the application has Netty's library for it, {@code
  * netty-transport-native-epoll}. The JDK's own way takes three more system calls each time that another thread wakes the loop. Clients always use
- * the JDK's, which starts sooner.
+ * the JDK's, which starts sooner. The {@linkplain BundledEpoll copy in balsa.jar} also needs native access.
  */
 public final class Sockets {
     private static final Log LOG = Log.of(Sockets.class);
@@ -49,13 +49,14 @@ public final class Sockets {
     static EventLoopGroup newLoopsOfNode(int count, ThreadFactory threads, boolean runsCallbacks) {
         NetworkLibraries.useNettyOfNode();
         try {
-            if (Epoll.isAvailable()) {
+            if (BundledEpoll.wouldWarn()) {
+                LOG.debug("this node does not use the jar's library for epoll, since native access is not enabled");
+            } else if (Epoll.isAvailable()) {
                 return newLoop(
                         runsCallbacks,
                         () -> CallbackLoop.withEpoll(threads),
                         () -> new EpollEventLoopGroup(count, threads));
-            }
-            if (PlatformDependent.normalizedOs().equals("linux")) {
+            } else if (PlatformDependent.normalizedOs().equals("linux")) {
                 LOG.info(
                         "this node waits for the network in the slower way, since Netty's library for epoll can't be loaded: {}",
                         rootOf(Epoll.unavailabilityCause()));

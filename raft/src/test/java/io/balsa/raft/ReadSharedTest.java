@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -230,6 +231,46 @@ class ReadSharedTest extends GroupFixture {
         get(group.propose(command("sugar=1")));
         release.complete(null);
         assertThat(get(read)).isEqualTo(3);
+    }
+
+    @Test
+    @Tag("slow")
+    void twentyThousandVirtualThreadsSeeTheirWritesAndNoneIsRejected() throws Exception {
+        Members members = new Members("n1", "n2", "n3");
+        List<RaftGroup<Words>> all = members.addresses.keySet().stream()
+                .map(id -> start(withDefaultTimeouts(members, id).state(Words::new)))
+                .toList();
+        RaftGroup<Words> leader = leaderOf(all);
+        for (RaftGroup<Words> reader : List.of(leader, all.get((all.indexOf(leader) + 1) % 3))) {
+            CountDownLatch begin = new CountDownLatch(1);
+            List<Future<?>> callers = new ArrayList<>();
+            try (ExecutorService virtual = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (int i = 0; i < 20_000; i++) {
+                    String word = reader.id() + "-" + i;
+                    boolean writes = i % 10 == 0;
+                    callers.add(virtual.submit(() -> {
+                        begin.await();
+                        if (writes) {
+                            leader.call(command(word + "=1"), TIMEOUT);
+                        }
+                        for (ReadConsistency consistency : List.of(LINEARIZABLE, LEASE, SESSION, LOCAL)) {
+                            boolean sees =
+                                    reader.readShared(consistency, TIMEOUT, state -> state.words.containsKey(word));
+                            assertThat(sees).isEqualTo(writes);
+                        }
+                        return null;
+                    }));
+                }
+                begin.countDown();
+            }
+            for (Future<?> caller : callers) {
+                caller.get();
+            }
+            assertThat(reader.node().figures().requests())
+                    .filteredOn(requests -> requests.kind().equals("read"))
+                    .singleElement()
+                    .satisfies(reads -> assertThat(reads.failed().of("busy")).isZero());
+        }
     }
 
     @Test

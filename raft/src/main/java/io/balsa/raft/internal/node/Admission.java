@@ -129,9 +129,9 @@ final class Admission {
         return reads.admit(ReadRequest.ofNothing(clock.nanoTime() + timeoutNanos, reads), leader);
     }
 
-    /** Counts a read that its caller has served without a request. */
-    void countDirectRead() {
-        directReads.increment();
+    /** Counts reads that their callers serve without a request of their own. */
+    void countDirectReads(int count) {
+        directReads.add(count);
     }
 
     List<NodeFigures.Requests> figures() {

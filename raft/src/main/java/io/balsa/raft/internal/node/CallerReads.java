@@ -4,13 +4,14 @@ import io.balsa.raft.internal.node.gate.ReaderTicket;
 import io.balsa.raft.internal.node.gate.SharedReaders;
 import io.balsa.raft.internal.node.handoff.ReadLease;
 import io.balsa.raft.internal.node.lifecycle.NodeLife;
-import io.balsa.raft.internal.node.reads.ReadRequest;
-import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.node.reads.ReadBarriers;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.ReadConsistency;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,14 +29,13 @@ final class CallerReads {
     /** A read with a very short timeout still expects to outlast the current command. */
     private static final long MIN_GATE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long MAX_ATTEMPT_MILLIS = 2_000;
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final RaftService node;
     private final NodeLife life;
     private final NodeMachinery machinery;
     private final SharedReaders readers;
+    private final Map<ReadConsistency, ReadBarriers> barriers = new EnumMap<>(ReadConsistency.class);
     private final AtomicReference<Runnable> whenIdle = new AtomicReference<>();
 
     /** Unlike an exception of the query, this never leaves the class. */
@@ -48,10 +48,13 @@ final class CallerReads {
     }
 
     CallerReads(RaftService node, NodeLife life, NodeMachinery machinery) {
-        this.node = node;
         this.life = life;
         this.machinery = machinery;
         this.readers = machinery.applier.readers();
+        for (ReadConsistency consistency : ReadConsistency.values()) {
+            barriers.put(
+                    consistency, new ReadBarriers(node, readers, consistency, machinery.admission::countDirectReads));
+        }
     }
 
     /** See {@link RaftNode#readShared}. */
@@ -75,7 +78,7 @@ final class CallerReads {
             } else if (index > machinery.applier.lastApplied()) {
                 remainingNanos = awaitBarrier(ReadConsistency.SESSION, index, timeoutNanos);
             } else {
-                machinery.admission.countDirectRead();
+                machinery.admission.countDirectReads(1);
             }
             int slot = readers.tryEnter();
             if (slot == SharedReaders.NO_SLOT) {
@@ -135,8 +138,10 @@ final class CallerReads {
         ClientResponse response;
         do {
             requireServing();
-            response = attempt(consistency, minIndex, remainingNanos);
-            if (response instanceof ClientResponse.Answer) {
+            response = attempt(consistency, minIndex, deadlineNanos - remainingNanos, remainingNanos);
+            // A shared barrier may have waited in vain for the later index of another caller.
+            if (response instanceof ClientResponse.Answer
+                    || (consistency == ReadConsistency.SESSION && minIndex <= machinery.applier.lastApplied())) {
                 return deadlineNanos - SystemClock.INSTANCE.nanoTime();
             }
             TimeUnit.NANOSECONDS.sleep(Math.min(backoffNanos, deadlineNanos - SystemClock.INSTANCE.nanoTime()));
@@ -147,12 +152,10 @@ final class CallerReads {
                 + (response instanceof ClientResponse.Busy busy ? busy.reason() : machinery.readiness.why()));
     }
 
-    private ClientResponse attempt(ReadConsistency consistency, long minIndex, long timeoutNanos)
+    private ClientResponse attempt(ReadConsistency consistency, long minIndex, long nowNanos, long timeoutNanos)
             throws Unserved, InterruptedException {
-        long millis = Math.min(TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + 1, MAX_ATTEMPT_MILLIS);
         try {
-            return node.submit(new ClientRequest.Read(consistency, minIndex, ReadRequest.BARRIER, millis))
-                    .get(timeoutNanos, TimeUnit.NANOSECONDS);
+            return barriers.get(consistency).await(minIndex, nowNanos, timeoutNanos);
         } catch (TimeoutException e) {
             return new ClientResponse.ReadTimedOut();
         } catch (ExecutionException e) {

@@ -1,6 +1,8 @@
 package io.balsa.raft.internal.node.gate;
 
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
@@ -32,6 +34,9 @@ public final class SharedReaders {
     private final Runnable onDrained;
     private final Queue<ReaderTicket> tickets = new ConcurrentLinkedQueue<>();
 
+    /** The threads of the tickets. Each read looks for its own, which must not take a pass over thousands of them. */
+    private final Set<Thread> ticketHolders = ConcurrentHashMap.newKeySet();
+
     /** Null before the first reader, since a host may have thousands of groups. */
     private volatile Slots slots;
 
@@ -40,6 +45,9 @@ public final class SharedReaders {
 
     private volatile boolean isDraining;
     private volatile boolean isClosed;
+
+    /** Whether the applier has yet to act on a signal. Each reader would otherwise pass over all tickets meanwhile. */
+    private volatile boolean isSignalled;
 
     /** Need not be volatile: a thread finds itself here only after its own write. */
     private Thread excluder;
@@ -85,6 +93,7 @@ public final class SharedReaders {
 
     /** Follows a failed {@link #tryEnter}. The reader then claims its ticket, and must leave in any case. */
     public void enqueue(ReaderTicket ticket) {
+        ticketHolders.add(ticket.thread);
         tickets.add(ticket);
         long current = phase;
         if (excludes(current)) {
@@ -95,6 +104,7 @@ public final class SharedReaders {
 
     public void leave(ReaderTicket ticket) {
         tickets.remove(ticket);
+        ticketHolders.remove(ticket.thread);
         signalIfDrained();
     }
 
@@ -119,6 +129,7 @@ public final class SharedReaders {
      * @param waitedNanos the time since the first of these calls
      */
     public boolean excludeOrDrain(long waitedNanos) {
+        isSignalled = false;
         isDraining = true;
         stopNewReaders();
         if (!tryShutOut(waitedNanos)) {
@@ -201,7 +212,7 @@ public final class SharedReaders {
                 return true;
             }
         }
-        return find(ticket -> ticket.thread == thread) != null;
+        return ticketHolders.contains(thread);
     }
 
     /** The name of a thread that is inside. */
@@ -234,7 +245,8 @@ public final class SharedReaders {
     }
 
     private void signalIfDrained() {
-        if (isDraining && !isHeldUp(0)) {
+        if (isDraining && !isSignalled && !isHeldUp(0)) {
+            isSignalled = true;
             onDrained.run();
         }
     }

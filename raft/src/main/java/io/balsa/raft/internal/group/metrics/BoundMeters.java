@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.group.metrics;
 
-import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -25,11 +24,16 @@ import java.util.function.ToDoubleFunction;
  * the earlier owner then leaves it alone. So a successor may be bound before or after its predecessor closes.
  */
 public final class BoundMeters implements AutoCloseable {
-    private static final Log LOG = Log.of(BoundMeters.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** Guarded by itself. No value refers to a meter, which could keep its registry in memory. */
-    private static final Map<MeterRegistry, Map<Meter.Id, Object>> CLAIMS = new WeakHashMap<>();
+    /** Guarded by itself. Once its owners are closed, nothing in a value keeps the registry in memory. */
+    private static final Map<MeterRegistry, PerRegistry> REGISTRIES = new WeakHashMap<>();
+
+    private record PerRegistry(Map<Meter.Id, Object> claims, MeterUpdates updates) {
+        PerRegistry() {
+            this(new HashMap<>(), new MeterUpdates(round -> ApplicationThreads.schedule(INTERVAL, round)));
+        }
+    }
 
     private final MeterRegistry registry;
     private final Object claim = new Object();
@@ -37,6 +41,7 @@ public final class BoundMeters implements AutoCloseable {
     /** Whose meter each ID of the registry is. It also guards all other state. No read of a meter locks it. */
     private final Map<Meter.Id, Object> claims;
 
+    private final MeterUpdates updates;
     private final Set<Meter.Id> ids = new HashSet<>();
     private Runnable cancelUpdate = () -> {};
     private boolean isClosed;
@@ -44,8 +49,10 @@ public final class BoundMeters implements AutoCloseable {
     /** The owner must close the result. */
     public BoundMeters(MeterRegistry registry) {
         this.registry = registry;
-        synchronized (CLAIMS) {
-            claims = CLAIMS.computeIfAbsent(registry, first -> new HashMap<>());
+        synchronized (REGISTRIES) {
+            PerRegistry shared = REGISTRIES.computeIfAbsent(registry, _ -> new PerRegistry());
+            claims = shared.claims();
+            updates = shared.updates();
         }
     }
 
@@ -134,28 +141,10 @@ public final class BoundMeters implements AutoCloseable {
      * since Actuator and JMX read only gauges that exist.
      */
     void keepUpdating(Runnable update) {
-        scheduleUpdate(update, false);
-    }
-
-    private void scheduleUpdate(Runnable update, boolean hasWarned) {
         synchronized (claims) {
             if (!isClosed) {
-                cancelUpdate = ApplicationThreads.schedule(INTERVAL, () -> runUpdate(update, hasWarned));
+                cancelUpdate = updates.add(update);
             }
-        }
-    }
-
-    private void runUpdate(Runnable update, boolean hasWarned) {
-        boolean hasFailed = false;
-        try {
-            update.run();
-        } catch (RuntimeException e) {
-            hasFailed = true;
-            if (!hasWarned) {
-                LOG.warn("the meters of followers, keys or lock waits could not be updated, and may be missing", e);
-            }
-        } finally {
-            scheduleUpdate(update, hasFailed);
         }
     }
 

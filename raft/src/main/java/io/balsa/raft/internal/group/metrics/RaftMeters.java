@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.group.metrics;
 
 import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.health.HostMonitor;
@@ -44,6 +45,9 @@ public final class RaftMeters {
     private final Runnable measureMore;
     private final List<BoundMeters.Family> perFollower;
     private final SecurityMeters security;
+
+    /** The followers that have gauges; null while these change. Guarded by this. */
+    private List<NodeId> shownFollowers;
 
     private interface Figure {
         double of(NodeStatus leader, MemberProgress member);
@@ -115,12 +119,25 @@ public final class RaftMeters {
 
     /** Adds and removes the gauges whose tags change. That also happens once per second. */
     public synchronized void measure() {
-        List<String> followers = node.status().progress().stream()
-                .map(member -> member.id().toString())
-                .toList();
-        perFollower.forEach(family -> family.show(followers));
+        List<MemberProgress> followers = node.status().progress();
+        if (!areShown(followers)) {
+            shownFollowers = null;
+            List<NodeId> ids = followers.stream().map(MemberProgress::id).toList();
+            perFollower.forEach(
+                    family -> family.show(ids.stream().map(NodeId::toString).toList()));
+            shownFollowers = ids;
+        }
         security.measure();
         measureMore.run();
+    }
+
+    /** It runs every second for each idle group, so it allocates nothing. */
+    private boolean areShown(List<MemberProgress> followers) {
+        boolean areSame = shownFollowers != null && shownFollowers.size() == followers.size();
+        for (int i = 0; areSame && i < followers.size(); i++) {
+            areSame = followers.get(i).id().equals(shownFollowers.get(i));
+        }
+        return areSame;
     }
 
     private void bindLeadership() {

@@ -21,6 +21,9 @@ final class SecurityMeters {
     private final Tags tags;
     private final List<Family> families;
 
+    /** The report whose labels the gauges have. */
+    private Optional<SecurityReport> shown = Optional.empty();
+
     SecurityMeters(Supplier<Optional<SecurityReport>> report, BoundMeters meters, Tags tags) {
         this.report = report;
         this.meters = meters;
@@ -74,9 +77,14 @@ final class SecurityMeters {
 
     /** Adds the meters of new keys, and removes those of former ones. */
     void measure() {
-        report.get()
-                .ifPresent(now -> families.forEach(
-                        family -> family.gauges.show(family.values.apply(now).keySet())));
+        Optional<SecurityReport> latest = report.get();
+        if (!latest.equals(shown)) {
+            // An update that fails halfway is repeated, even if the report changes back.
+            shown = Optional.empty();
+            latest.ifPresent(now -> families.forEach(
+                    family -> family.gauges.show(family.values.apply(now).keySet())));
+            shown = latest;
+        }
     }
 
     private int valueOf(Function<SecurityReport, Map<String, Integer>> values, String row) {

@@ -87,7 +87,7 @@ run_jar() {
     case ${archive:+$1} in
         '') exec "$java" $options ${BALSA_JAVA_OPTS:-} -jar "$jar" "$@" ;;
         # -Xlog keeps warnings about the archive out of the results.
-        serve) exec "$java" $options "-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off' ${BALSA_JAVA_OPTS:-} -jar "$jar" "$@" ;;
+        serve) exec "$java" $options "-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off,aot*=off' ${BALSA_JAVA_OPTS:-} -jar "$jar" "$@" ;;
         # -jar would spend time on the manifest. Of its options, client commands need only the native access, which java_options has.
         *) exec "$java" $options $quick_start $quick_handshake "-XX:SharedArchiveFile=$archive" -Xlog:disable ${BALSA_JAVA_OPTS:-} \
             -cp "$jar" io.balsa.server.Balsa "$@" ;;
@@ -195,7 +195,7 @@ use_huge_pages() {
     esac
 }
 
-# Lets a node or a client command read its classes from an archive beside the jar, so that it starts in half of the time. Makes both
+# Lets a node or a client command read its classes from an archive beside the jar, so that it starts in half of the time. Makes all
 # archives if that one is missing or belongs to another jar. BALSA_CLASS_ARCHIVE says when: `background` is the default, `now` waits for
 # it, and `off` neither makes nor uses one. Each command works without the archive too.
 use_class_archive() {
@@ -206,6 +206,7 @@ use_class_archive() {
     case $1 in *:*) return 0 ;; esac
     client_archive=${1%.jar}-${full_version:-$version}.jsa
     node_archive=${1%.jar}-serve-${full_version:-$version}.jsa
+    unlinked_archive=${1%.jar}-unlinked-${full_version:-$version}.jsa
     case $2/${3:-} in
         serve/*) archive=$node_archive ;;
         status/* | health/* | kv/* | txn/* | counter/* | lock/* | service/* | member/* | leader/*) archive=$client_archive ;;
@@ -214,6 +215,7 @@ use_class_archive() {
         backup/save | backup/create) archive=$client_archive ;;
         *) return 0 ;;
     esac
+    allows_linked_classes || archive=$unlinked_archive
     if ! is_archive_of "$archive" "$1"; then
         if [ "${BALSA_CLASS_ARCHIVE:-}" = now ]; then
             make_class_archives "$1" </dev/null >/dev/null 2>&1 || true
@@ -225,6 +227,16 @@ use_class_archive() {
     fi
     # Java checks the archive too, and does without if it does not fit.
     is_archive_of "$archive" "$1" || archive=
+}
+
+# Java ignores a whole archive of linked classes if an agent may change them, or if the modules differ, as they do with
+# JMX and the Flight Recorder. A file of options may have any of these. A wrong guess only costs time.
+allows_linked_classes() {
+    case " ${BALSA_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *-javaagent:* | *-agentlib:* | *-agentpath:* | *-Xrun* | *-Dcom.sun.management* | *FlightRecord*) return 1 ;;
+        *--add-* | *-module* | *--enable-native-access* | *-Xbootclasspath* | *-Djava.system.class.loader*) return 1 ;;
+        *[[:space:]\"\']@* | *-XX:VMOptionsFile=* | *-XX:Flags=*) return 1 ;;
+    esac
 }
 
 # An archive has the time of its jar. Java could not use one that only another user may read.
@@ -246,19 +258,23 @@ make_class_archives() (
     java_options status G1
     # shellcheck disable=SC2086
     if nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$1" io.balsa.server.TrainingRun "$work" $options $quick_start &&
-        make_class_archive "$1" "$work/client" "$client_archive" &&
-        make_class_archive "$1" "$work/node" "$node_archive"; then
+        make_class_archive "$1" "$work/client" "$client_archive" -XX:+AOTClassLinking &&
+        make_class_archive "$1" "$work/node" "$node_archive" -XX:+AOTClassLinking &&
+        # Both lists number their classes from 0.
+        sed -e '/ source: /d' -e 's/ id: [0-9]*$//' "$work/client" "$work/node" >"$work/both" &&
+        make_class_archive "$1" "$work/both" "$unlinked_archive" -XX:-AOTClassLinking; then
         rm -rf "$work"
     else
         rm -rf "$work"/*
     fi
 )
 
-# Makes one archive from a list of classes.
+# Makes one archive from a list of classes. The last argument says whether they are linked in advance.
 make_class_archive() {
     # Only G1 can put objects into an archive. Other collectors can read its classes.
     # shellcheck disable=SC2086
-    nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC $native_access -Xshare:dump "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
+    nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC $native_access -Xshare:dump "$4" \
+        "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
         touch -r "$1" "$2.jsa" &&
         is_archive_of "$2.jsa" "$1" &&
         mv -f "$2.jsa" "$3"

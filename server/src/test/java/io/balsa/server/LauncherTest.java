@@ -33,12 +33,16 @@ class LauncherTest {
             #!/bin/sh
             case "$*" in
                 *-version*) echo "    java.specification.version = ${FAKE_JAVA_VERSION:-25}" >&2 ;;
-                *io.balsa.server.TrainingRun*) test -z "${NOTIFY_SOCKET:-}${JAVA_TOOL_OPTIONS:-}" ;;
+                *io.balsa.server.TrainingRun*)
+                    test -z "${NOTIFY_SOCKET:-}${JAVA_TOOL_OPTIONS:-}" || exit
+                    while [ "$1" != io.balsa.server.TrainingRun ]; do shift; done
+                    : >"$2/client" >"$2/node"
+                    ;;
                 *-Xshare:dump*)
                     for word in "$@"; do
                         case $word in -XX:SharedArchiveFile=*) echo archive >"${word#*=}" ;; esac
                     done
-                    echo archive >>made-archives
+                    case "$*" in *+AOTClassLinking*) echo linked ;; *) echo unlinked ;; esac >>made-archives
                     ;;
                 *) printf '%s|' "$@"; echo ;;
             esac

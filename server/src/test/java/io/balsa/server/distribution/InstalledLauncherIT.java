@@ -7,11 +7,16 @@ import io.balsa.server.node.NodePlace;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +50,12 @@ class InstalledLauncherIT {
                 .contains(
                         "sun.security.ssl.Finished$T13FinishedProducer",
                         "io.balsa.raft.internal.network.client.Greeting");
+        for (String choice : List.of("-Dcom.sun.management.jmxremote", agent(), "-XX:+UseParallelGC")) {
+            for (String command : List.of("kv get", "serve")) {
+                assertThat(help(command, "-Xshare:on " + choice)).as(choice).startsWith("Usage: balsa " + command);
+            }
+        }
+        assertThat(help("serve", "-XX:+UseZGC")).startsWith("Usage: balsa serve");
         assertThat(help("serve", SMALL_MACHINE + " -Xshare:on -Xlog:gc")).contains("Using G1");
         for (String choice : List.of("", "-XX:+UseParallelGC")) {
             Path file = Files.writeString(directory.resolve("options"), choice);
@@ -55,7 +66,7 @@ class InstalledLauncherIT {
         try (Stream<Path> files = Files.list(lib)) {
             archives = files.filter(file -> file.toString().endsWith(".jsa")).toList();
         }
-        assertThat(archives).hasSize(2);
+        assertThat(archives).hasSize(3);
         for (Path archive : archives) {
             FileTime time = Files.getLastModifiedTime(archive);
             Files.delete(archive);
@@ -65,6 +76,28 @@ class InstalledLauncherIT {
         for (String command : List.of("kv get", "serve")) {
             assertThat(help(command, "")).as("with a damaged archive").startsWith("Usage: balsa " + command);
         }
+    }
+
+    /** An agent that does nothing. */
+    public static final class Agent {
+        private Agent() {}
+
+        public static void premain(String arguments) {}
+    }
+
+    /** Returns the option that loads the agent. */
+    private String agent() throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().putValue("Premain-Class", Agent.class.getName());
+        String name = Agent.class.getName().replace('.', '/') + ".class";
+        Path jar = directory.resolve("agent.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
+                InputStream code = Agent.class.getResourceAsStream("/" + name)) {
+            out.putNextEntry(new JarEntry(name));
+            code.transferTo(out);
+        }
+        return "-javaagent:" + jar;
     }
 
     @Test

@@ -32,6 +32,10 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-transaction</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-typed</artifactId>
+    </dependency>
     <!-- Of ServiceClient, which tries another instance. -->
     <dependency>
       <groupId>io.github.resilience4j</groupId>
@@ -87,6 +91,13 @@
                   <excludes>
                     <exclude>COPYRIGHT.txt</exclude>
                     <exclude>LICENSE.txt</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- Jackson 2's core has the same files. -->
+                  <artifact>tools.jackson.core:jackson-core</artifact>
+                  <excludes>
+                    <exclude>META-INF/FastDoubleParser-*</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -1,6 +1,7 @@
 package io.balsa.examples;
 
 import io.balsa.examples.discovery.TwoServices;
+import io.balsa.examples.ledger.LedgerUpgrade;
 import io.balsa.examples.lock.ThreeProcesses;
 import io.balsa.examples.order.ThreeShops;
 import io.balsa.examples.partitions.SharedOutbox;
@@ -22,6 +23,8 @@ public final class Examples {
     private static final Map<String, Example> EXAMPLES = Map.of(
             "discovery",
             TwoServices::run,
+            "ledger",
+            LedgerUpgrade::run,
             "lock",
             ThreeProcesses::run,
             "order",
@@ -45,8 +48,8 @@ public final class Examples {
         if (arguments.length == 1 && EXAMPLES.containsKey(arguments[0])) {
             System.exit(EXAMPLES.get(arguments[0]).run(System.out) ? 0 : 1);
         }
-        System.err.println(
-                "usage: ./balsa example NAME, where NAME is discovery, lock, order, partitions, rocksdb, shards, spring-boot or spring-cloud");
+        System.err.println("usage: ./balsa example NAME, where NAME is discovery, ledger, lock, order, partitions,"
+                + " rocksdb, shards, spring-boot or spring-cloud");
         System.exit(2);
     }
 }

@@ -71,6 +71,28 @@ class ExamplesIT {
     }
 
     @Test
+    void aLedgerKeepsItsBalancesThroughAKillAndAnUpgrade() throws Exception {
+        start("ledger");
+        List<ProcessHandle> members = awaitInstances();
+
+        assertThat(awaitExitCode()).as(Files.readString(out)).isZero();
+
+        List<String> lines = Files.readAllLines(out);
+        assertThat(lines)
+                .anyMatch(line -> line.matches("kill -9 of n\\d, the leader"))
+                .containsSubsequence(
+                        "0 of 3 members run build 2: ChargeFee is refused",
+                        "1 of 3 members run build 2: ChargeFee is refused",
+                        "2 of 3 members run build 2: ChargeFee is refused",
+                        "3 of 3 members run build 2: ChargeFee is applied")
+                .allMatch(line -> line.length() <= WIDTH);
+        assertThat(lines)
+                .filteredOn(line -> line.matches("n\\d has +\\{.*}, fees 25"))
+                .hasSize(3);
+        assertNothingIsLeft(members);
+    }
+
+    @Test
     void threeStoresKeepEveryAcknowledgedWrite() throws Exception {
         start("rocksdb");
 

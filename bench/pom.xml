@@ -35,6 +35,10 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-statemachine</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-typed</artifactId>
+    </dependency>
     <!-- Of balsa-chronicle. -->
     <dependency>
       <groupId>net.openhft</groupId>

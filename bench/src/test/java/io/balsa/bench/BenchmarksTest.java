@@ -67,6 +67,7 @@ class BenchmarksTest {
             ReplicationBenchmark                    | outstanding=256 product=balsa rate=500 durability=FSYNC network=TCP | max
             ReplicationBenchmark                    | product=balsa outstanding=16 payloadBytes=128            | max
             ReplicationBenchmark                    | product=balsa-group,jgroups-raft outstanding=16 durability=MEMORY next=VIRTUAL_THREADS | max
+            ReplicationBenchmark                    | product=typed outstanding=16 durability=MEMORY next=CONTINUATION,VIRTUAL_THREADS | max
             ReplicationBenchmark                    | product=balsa-chronicle outstanding=1 durability=FSYNC network=TCP payloadBytes=128 |
             ReplicationBenchmark                    | product=microraft outstanding=16 durability=MEMORY network=SAME_JVM payloadBytes=128 |
             ReplicationBenchmark                    | product=balsa outstanding=16 nodes=1,5                   |

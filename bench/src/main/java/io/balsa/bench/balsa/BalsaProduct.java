@@ -43,6 +43,12 @@ public record BalsaProduct(String name, String configuration, Predicate<Setting>
                         setting -> setting.network() == Network.TCP,
                         BalsaProduct::withClusterKey),
                 new BalsaProduct(
+                        "typed",
+                        "A typed state. Each command is a record of a string, a number and the payload, and returns a"
+                                + " number.",
+                        setting -> setting.network() == Network.TCP,
+                        TypedGroup::start),
+                new BalsaProduct(
                         "bare",
                         "No Raft: three members only send and sync each batch. The followers have their own JVMs.",
                         setting -> setting.equals(new Setting(3, Durability.FSYNC, Network.TCP, setting.directory())),

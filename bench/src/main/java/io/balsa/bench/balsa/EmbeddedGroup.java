@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /** The members of a {@link RaftGroup} in this JVM, set up as an application does it, over TCP. */
 public final class EmbeddedGroup implements ReplicationGroup {
-    private static final Duration START_LIMIT = Duration.ofMinutes(1);
+    static final Duration START_LIMIT = Duration.ofMinutes(1);
 
     /** An earlier build in a comparison may lack the blocking call. */
     private static final boolean HAS_CALL = Arrays.stream(RaftGroup.class.getMethods())
@@ -70,7 +70,11 @@ public final class EmbeddedGroup implements ReplicationGroup {
     }
 
     static RaftGroup.Builder<Counter> describe(Setting setting, List<Integer> ports, String id) {
-        RaftGroup.Builder<Counter> member = RaftGroup.builder(id).state(Counter::new);
+        return withoutState(setting, ports, id).state(Counter::new);
+    }
+
+    static RaftGroup.Builder<Void> withoutState(Setting setting, List<Integer> ports, String id) {
+        RaftGroup.Builder<Void> member = RaftGroup.builder(id);
         for (int i = 0; i < ports.size(); i++) {
             member.member("n" + (i + 1), "127.0.0.1:" + ports.get(i));
         }

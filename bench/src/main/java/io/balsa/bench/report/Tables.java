@@ -32,6 +32,7 @@ public final class Tables {
             Map.entry("default consul", "Consul, default timeouts"),
             Map.entry("consul without adapter", "Consul, no adapter"),
             Map.entry("cluster-key", "Balsa, cluster key"),
+            Map.entry("typed", "Balsa, typed state"),
             Map.entry("balsa-chronicle", "Chronicle Queue log"),
             Map.entry("locked map", "Map with read-write lock"),
             Map.entry("sofa-jraft", "SOFAJRaft"),

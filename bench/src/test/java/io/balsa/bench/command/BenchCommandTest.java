@@ -40,9 +40,10 @@ class BenchCommandTest {
             delimiter = ';',
             textBlock =
                     """
-                    -f 2                                          ; 106 trials
+                    -f 2                                          ; 108 trials
                     --only ^free -p outstanding=16 -prof gc       ; free lock: consul, 16 in flight
                     --only virtual.threads                        ; jgroups-raft, 256 blocking callers on virtual threads
+                    --only typed                                  ; Raft commit: typed, 256 in flight
                     --only ^free -p rate=50                       ; free lock: balsa, 256 in flight, rate=50
                     --only ^free -p backend=NATIVE,REDIS          ; 2 trials
                     --only fsync.*16.outst.*:.ratis$              ; fsync, TCP, 16 outstanding: ratis

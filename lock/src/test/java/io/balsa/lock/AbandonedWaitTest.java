@@ -33,8 +33,7 @@ class AbandonedWaitTest {
     enum Source {
         ACQUIRE,
         TRY_ACQUIRE,
-        CAMPAIGN,
-        MUTEX;
+        CAMPAIGN;
 
         CompletableFuture<?> waiting(FakeSession session, LeasingLock locks, LeaseTimer time) {
             session.holdsAcquisitionsBack();
@@ -42,7 +41,6 @@ class AbandonedWaitTest {
                 case ACQUIRE -> locks.acquireAsync("orders", TTL, TTL);
                 case TRY_ACQUIRE -> locks.tryAcquireAsync("orders", TTL, TTL);
                 case CAMPAIGN -> new LeaderElection(session, "orders", "one", TTL, Optional.of(time)).campaign();
-                case MUTEX -> new ReentrantMutex(locks, "orders").tryAcquireAsync(TTL, TTL);
             };
         }
     }

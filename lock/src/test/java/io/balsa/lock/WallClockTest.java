@@ -30,14 +30,7 @@ class WallClockTest {
 
     /** These classes only wait for events in this process, and measure no lease. */
     private static final Set<String> THOSE_THAT_ONLY_WAIT = Set.of(
-            "NodeTasks",
-            "Futures",
-            "SessionThreads",
-            "ReentrantMutex",
-            "ThreadBoundLock",
-            "FenceLock",
-            "ConsulQueue",
-            "ConsulCleaner");
+            "NodeTasks", "Futures", "SessionThreads", "ThreadBoundLock", "FenceLock", "ConsulQueue", "ConsulCleaner");
 
     @Test
     @Tag("case-10")

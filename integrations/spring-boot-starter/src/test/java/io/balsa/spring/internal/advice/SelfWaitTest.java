@@ -8,7 +8,6 @@ import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.lock.NativeLock;
 import io.balsa.lock.NativeReadWriteLock;
 import io.balsa.lock.NativeSemaphore;
-import io.balsa.lock.ReentrantMutex;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.OneNodeTest;
@@ -63,7 +62,6 @@ class SelfWaitTest extends OneNodeTest {
             assertSelfWait(LockNotAcquiredException.class, () -> locks.acquire("a", TTL, WAIT));
             assertSelfWait(
                     LockNotAcquiredException.class, () -> shared.readLock().acquire("a", TTL, WAIT));
-            assertSelfWait(LockNotAcquiredException.class, () -> new ReentrantMutex(locks, "a").acquire(TTL, WAIT));
             assertSelfWait(IllegalStateException.class, new ThreadBoundLock(locks, "a", TTL)::lock);
             assertSelfWait(IllegalStateException.class, new ThreadBoundLock(shared.readLock(), "a", TTL)::lock);
         }
@@ -84,10 +82,8 @@ class SelfWaitTest extends OneNodeTest {
             String key = "changes-" + holdsWrite;
             new ThreadBoundLock(holdsWrite ? locks.writeLock() : locks.readLock(), key, TTL).lock();
             DistributedLock wanted = holdsWrite ? locks.readLock() : locks.writeLock();
-            List<ThrowingCallable> acquisitions = List.of(
-                    new ThreadBoundLock(wanted, key, TTL)::lock,
-                    () -> wanted.acquire(key, TTL, WAIT),
-                    () -> new ReentrantMutex(wanted, key).acquire(TTL, WAIT));
+            List<ThrowingCallable> acquisitions =
+                    List.of(new ThreadBoundLock(wanted, key, TTL)::lock, () -> wanted.acquire(key, TTL, WAIT));
             assertThat(acquisitions).allSatisfy(acquisition -> assertThatThrownBy(acquisition)
                     .hasMessageContaining("release it first, since a writer can't take the read lock")
                     .hasMessageNotContaining("ThreadBoundLock"));

@@ -55,8 +55,8 @@ final class Candidacy implements AutoCloseable {
     }
 
     /** Stops the leader's work before the session is closed; see {@link SessionWork#stop}. */
-    void beforeSessionClose(Supplier<CompletableFuture<?>> stop, BooleanSupplier isOfCaller) {
-        backend.beforeSessionClose(SessionWork.Kind.LEADERSHIP, stop, isOfCaller);
+    void beforeSessionClose(SessionWork.Kind kind, Supplier<CompletableFuture<?>> stop, BooleanSupplier isOfCaller) {
+        backend.beforeSessionClose(kind, stop, isOfCaller);
     }
 
     /** See {@link LeaderElection#campaign}. */

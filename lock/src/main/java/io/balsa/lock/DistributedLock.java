@@ -62,7 +62,8 @@ public interface DistributedLock extends AutoCloseable {
      * }</pre>
      *
      * <p>If this object or its session is closed meanwhile, the work is notified as if the lock were lost, and has one
-     * second to stop.
+     * second to stop. A virtual thread is interrupted only after 10 s, and its second counts from then. With the
+     * starter, a transaction that the work begins after that notification may commit until the lock is released.
      *
      * @param wait the longest time to wait; zero does not wait
      * @return the result of the work
@@ -159,12 +160,17 @@ public interface DistributedLock extends AutoCloseable {
     CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait);
 
     /**
-     * Acquires a lock that should be free.
+     * Acquires a lock that should be free. To wait for it, call {@link #acquire(String, Duration, Duration)}.
      *
+     * @param ttl how long the lease lasts, unless it is renewed
      * @throws LockNotAcquiredException if it is held
      */
     default LockLease acquire(String key, Duration ttl) {
-        return acquire(key, ttl, Duration.ZERO);
+        try {
+            return acquire(key, ttl, Duration.ZERO);
+        } catch (LockNotAcquiredException held) {
+            throw held.withoutWait("acquire");
+        }
     }
 
     /**

@@ -3,8 +3,10 @@ package io.balsa.lock;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.SessionWork.Kind;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Registration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ final class LastingCampaign implements Registration {
     private Leadership present;
     private boolean closed;
     private boolean isSessionClosing;
+    private boolean hasFailed;
 
     /**
      * Creates a campaign, which {@link #stand} starts.
@@ -51,11 +54,13 @@ final class LastingCampaign implements Registration {
         this.listener = listener;
         this.timer = candidacy.timer();
         this.onEnd = onEnd;
-        candidacy.beforeSessionClose(this::stopForSessionClose, this::isListenersThread);
+        for (Kind kind : List.of(Kind.LEADERSHIP_GRACE, Kind.LEADERSHIP)) {
+            candidacy.beforeSessionClose(kind, () -> stopForSessionClose(kind), this::isListenersThread);
+        }
     }
 
     /** The campaign itself fails once the session is closed, and its listener hears that. */
-    private CompletableFuture<?> stopForSessionClose() {
+    private CompletableFuture<?> stopForSessionClose(Kind kind) {
         Leadership leadership;
         synchronized (this) {
             isSessionClosing = true;
@@ -64,8 +69,8 @@ final class LastingCampaign implements Registration {
         if (leadership == null) {
             return CompletableFuture.completedFuture(null);
         }
-        leadership.depose();
-        return unlessOwn(leadership.stopped());
+        CompletableFuture<Void> grace = leadership.endForClose(false);
+        return kind == Kind.LEADERSHIP_GRACE ? grace : unlessOwn(leadership.stopped());
     }
 
     /** Notes that the listener has had its time to stop, so that the session's close does not wait for it again. */
@@ -107,8 +112,11 @@ final class LastingCampaign implements Registration {
     }
 
     private void failed(Throwable failure) {
-        if (!end()) {
-            return;
+        synchronized (this) {
+            if (!end()) {
+                return;
+            }
+            hasFailed = true;
         }
         RequestException cause = causeOf(Futures.unwrap(failure));
         LOG.warn("the campaign in election '{}' is over: {}", election, cause.getMessage());
@@ -216,17 +224,33 @@ final class LastingCampaign implements Registration {
         if (leadership == null) {
             finish();
         } else {
-            leadership.resign();
+            leadership.endForClose(true);
         }
     }
 
-    /** Completed when the listener has stopped the leader's work and the lock is released. */
-    CompletableFuture<Void> ended() {
-        return unlessOwn(ended);
+    /** Follows {@link #close}. Completed when no virtual thread of the leader is in its grace period any more. */
+    CompletableFuture<Void> grace() {
+        Leadership leadership;
+        synchronized (this) {
+            leadership = present;
+        }
+        return leadership == null ? CompletableFuture.completedFuture(null) : leadership.endForClose(true);
+    }
+
+    /**
+     * Completed when the listener has stopped the leader's work and the lock is released. A listener without a valid
+     * lease is not awaited: that would keep no other leader out, and the listener may itself wait for the close, as in
+     * {@code System.exit}.
+     */
+    synchronized CompletableFuture<?> ended() {
+        if (hasFailed) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return unlessOwn(present == null ? ended : CompletableFuture.anyOf(ended, present.lost()));
     }
 
     /** The listener's own thread gets a completed future, because it can't wait for itself. */
-    private CompletableFuture<Void> unlessOwn(CompletableFuture<Void> end) {
+    private CompletableFuture<?> unlessOwn(CompletableFuture<?> end) {
         return isListenersThread() ? CompletableFuture.completedFuture(null) : end;
     }
 

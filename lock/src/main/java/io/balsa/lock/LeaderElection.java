@@ -3,6 +3,7 @@ package io.balsa.lock;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockListener;
 import io.balsa.statemachine.session.LockWatch;
@@ -178,9 +179,10 @@ public final class LeaderElection implements AutoCloseable {
      * Ends all campaigns. A leadership from {@link #campaign} ends at once. A leadership from {@link #keepCampaigning} ends as
      * soon as {@link LeadershipListener#onDeposed} has returned.
      *
-     * <p>This method waits for {@code onDeposed} for at most 10 s, unless that listener itself calls it. It waits for the
-     * cluster's answer for at most 1 s, because a cluster without a majority gives none. {@link Session#close} waits
-     * for {@code onDeposed} in the same way, unless this method has already done so.
+     * <p>This method waits for {@code onDeposed} for at most 10 s, and only while its lease has not been lost. It does
+     * not wait if that listener itself calls it. It waits for the cluster's answer for at most 1 s, because a cluster
+     * without a majority gives none. {@link Session#close} waits for {@code onDeposed} in the same way, unless this
+     * method has already done so.
      */
     @Override
     public void close() {
@@ -193,6 +195,8 @@ public final class LeaderElection implements AutoCloseable {
         List<LastingCampaign> campaigns = List.copyOf(lasting);
         campaigns.forEach(LastingCampaign::close);
         single.close();
+        WorkInterrupter.awaitGrace(CompletableFuture.allOf(
+                campaigns.stream().map(LastingCampaign::grace).toArray(CompletableFuture[]::new)));
         CompletableFuture<Void> ended = CompletableFuture.allOf(
                 campaigns.stream().map(LastingCampaign::ended).toArray(CompletableFuture[]::new));
         if (!Uninterrupted.await(ended, timeout.toNanos())) {

@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.lock.internal.observers.StoppableLease;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.raft.internal.platform.pools.Urgent;
@@ -13,14 +14,22 @@ import java.util.concurrent.CompletableFuture;
  */
 // A lock that can't be released ends with its TTL.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Leadership extends ForwardingLease {
+final class Leadership extends ForwardingLease implements StoppableLease {
     private static final Log LOG = Log.of(Leadership.class);
 
     /** Completed when the leadership is over: with true if this process resigned, false if the lock was lost. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
-    /** Completed when the listener has stopped the leader's work, or its time for that is over. */
+    /** Completed when the listener has stopped the leader's work, its time for that is over, or the lock is lost. */
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Completed when the lock is lost, also after a resignation. The next leader may then be at work. */
+    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+    private final VirtualWork virtualWork = new VirtualWork();
+
+    /** Whether a close has ended this leadership. It is set before {@link #over} is completed. */
+    private volatile boolean isClosing;
 
     // Guarded by this.
     /** Interrupts the listener's method; null before its call. */
@@ -41,9 +50,19 @@ final class Leadership extends ForwardingLease {
         return stopped;
     }
 
+    CompletableFuture<Void> lost() {
+        return lost;
+    }
+
     /** Lets the loss of the lock end the leadership from now on. */
     void begin() {
-        lease.onLost(Urgent.task(() -> end(false)));
+        lease.onLost(Urgent.task(() -> {
+            // First, since the listener may react to the end with a close.
+            lost.complete(null);
+            stopped.complete(null);
+            end(false);
+            virtualWork.interrupt();
+        }));
     }
 
     /** Releases the lock, so that the next leader can start. */
@@ -67,9 +86,18 @@ final class Leadership extends ForwardingLease {
         return end(true) && didLead;
     }
 
-    /** Ends the leadership as if its lock were lost, which the end of the session is about to make true. */
-    void depose() {
-        end(false);
+    /**
+     * Ends the leadership for a close. Further calls do nothing more.
+     *
+     * @param isResigned false if the lock is as good as lost, because the session is about to end
+     * @return completes when no virtual thread is in its grace period any more
+     */
+    CompletableFuture<Void> endForClose(boolean isResigned) {
+        if (!over.isDone()) {
+            isClosing = true;
+        }
+        end(isResigned);
+        return virtualWork.interruptForClose();
     }
 
     /** Ends the leadership and interrupts the listener's method, unless that method made this call. */
@@ -117,6 +145,16 @@ final class Leadership extends ForwardingLease {
     @Override
     public boolean isValid() {
         return !over.isDone() && lease.isValid();
+    }
+
+    @Override
+    public boolean isStillHeld() {
+        return (!over.isDone() || isClosing) && lease.isValid();
+    }
+
+    @Override
+    public Registration addVirtualWork(WorkInterrupter work) {
+        return virtualWork.add(work);
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,8 +13,8 @@ final class LeasesByKey {
     /** The leases of each key. An exclusive lock has at most one. */
     private final Map<String, List<BackendLease>> held = new ConcurrentHashMap<>();
 
-    /** The releases without an answer. Compared by identity. */
-    private final Set<CompletableFuture<Boolean>> underWay = ConcurrentHashMap.newKeySet();
+    /** The releases without an answer, which are compared by identity, and their keys. */
+    private final Map<CompletableFuture<Boolean>, String> underWay = new ConcurrentHashMap<>();
 
     /** A request for a lock, and what became of it. Does not keep its thread in memory. */
     static final class Origin {
@@ -79,7 +78,7 @@ final class LeasesByKey {
      * @param release completed when the backend has answered
      */
     void releasing(BackendLease lease, CompletableFuture<Boolean> release) {
-        underWay.add(release);
+        underWay.put(release, lease.key());
         release.whenComplete((released, failure) -> underWay.remove(release));
         Origin origin = lease.origin();
         if (origin.lease == lease) {
@@ -90,7 +89,15 @@ final class LeasesByKey {
 
     /** Completed, perhaps exceptionally, when all releases are answered that are under way now. */
     CompletableFuture<Void> released() {
-        return CompletableFuture.allOf(underWay.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(underWay.keySet().toArray(CompletableFuture[]::new));
+    }
+
+    /** Like {@link #released()}, for one key. */
+    CompletableFuture<Void> released(String key) {
+        return CompletableFuture.allOf(underWay.entrySet().stream()
+                .filter(release -> release.getValue().equals(key))
+                .map(Map.Entry::getKey)
+                .toArray(CompletableFuture[]::new));
     }
 
     /** Removes a lease that is lost or released. */

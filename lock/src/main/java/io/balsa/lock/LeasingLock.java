@@ -9,6 +9,7 @@ import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.UnicodeText;
 import java.lang.StackWalker.StackFrame;
@@ -74,16 +75,20 @@ public final class LeasingLock implements DistributedLock {
 
     /** The session must not keep locks in memory that the application has dropped. Running work refers to them. */
     private static void stopBeforeSessionClose(NativeBackend cluster, WeakReference<LeasingLock> reference) {
-        cluster.beforeSessionClose(
-                SessionWork.Kind.LOCKED,
-                () -> {
-                    LeasingLock locks = reference.get();
-                    return locks == null ? CompletableFuture.completedFuture(null) : locks.stopForSessionClose();
-                },
-                () -> {
-                    LeasingLock locks = reference.get();
-                    return locks != null && locks.hasWorkOfCaller();
-                });
+        for (SessionWork.Kind kind : List.of(SessionWork.Kind.LOCKED_GRACE, SessionWork.Kind.LOCKED)) {
+            cluster.beforeSessionClose(
+                    kind,
+                    () -> {
+                        LeasingLock locks = reference.get();
+                        return locks == null
+                                ? CompletableFuture.completedFuture(null)
+                                : locks.stopForSessionClose(kind);
+                    },
+                    () -> {
+                        LeasingLock locks = reference.get();
+                        return locks != null && locks.hasWorkOfCaller();
+                    });
+        }
     }
 
     private boolean hasWorkOfCaller() {
@@ -145,6 +150,17 @@ public final class LeasingLock implements DistributedLock {
     @Override
     public CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait) {
         return begin(key, ttl, wait, false, Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<LockLease> acquireAsync(String key, Duration ttl) {
+        return begin(
+                key,
+                ttl,
+                Duration.ZERO,
+                false,
+                lease -> lease.orElseThrow(
+                        () -> new LockNotAcquiredException(key, Duration.ZERO).withoutWait("acquireAsync")));
     }
 
     @Override
@@ -309,13 +325,13 @@ public final class LeasingLock implements DistributedLock {
     @Override
     public boolean isLocked(String key) {
         check(key);
-        return Futures.await(backend.isLocked(key), LockFutures.FOR_EVER, "show lock '" + key + "'");
+        return Futures.await(afterReleases(key, backend::isLocked), LockFutures.FOR_EVER, "show lock '" + key + "'");
     }
 
     @Override
     public CompletableFuture<Boolean> isLockedAsync(String key) {
         check(key);
-        return Futures.handOver(backend.isLocked(key), timer.callers());
+        return Futures.handOver(afterReleases(key, backend::isLocked), timer.callers());
     }
 
     @Override
@@ -333,7 +349,17 @@ public final class LeasingLock implements DistributedLock {
         if (!supports(Capability.INSPECTION)) {
             throw new UnsupportedCapabilityException(backend.name(), Capability.INSPECTION);
         }
-        return backend.describe(key);
+        return afterReleases(key, backend::describe);
+    }
+
+    /**
+     * A session keeps its commands in order, but a read could overtake a release that its caller has not waited for.
+     */
+    private <T> CompletableFuture<T> afterReleases(String key, Function<String, CompletableFuture<T>> read) {
+        CompletableFuture<Void> released = leases.released(key);
+        return released.isDone() || !(backend instanceof NativeBackend)
+                ? read.apply(key)
+                : released.exceptionally(_ -> null).thenCompose(_ -> read.apply(key));
     }
 
     @Override
@@ -395,7 +421,9 @@ public final class LeasingLock implements DistributedLock {
         List<BackendLease> ending = leases.all().stream()
                 .filter(lease -> lease.scope().filter(kept::contains).isEmpty())
                 .toList();
-        Uninterrupted.await(stopWork(ending, CLOSED), LockScope.STOP_TIMEOUT.toNanos());
+        CompletableFuture<Void> stopped = stopWork(ending, CLOSED);
+        WorkInterrupter.awaitGrace(interruptVirtualWork(ending));
+        Uninterrupted.await(stopped, LockScope.STOP_TIMEOUT.toNanos());
         ending.forEach(BackendLease::beginRelease);
         try {
             // Releases without an answer go on. Locks that can't be released end with their TTL.
@@ -415,14 +443,24 @@ public final class LeasingLock implements DistributedLock {
     }
 
     /** Releases nothing: the end of the session releases all locks with one request. */
-    private CompletableFuture<?> stopForSessionClose() {
+    private CompletableFuture<?> stopForSessionClose(SessionWork.Kind kind) {
         isSessionClosing = true;
-        return stopWork(leases.all(), SESSION_CLOSED);
+        List<BackendLease> ending = leases.all();
+        CompletableFuture<Void> stopped = stopWork(ending, SESSION_CLOSED);
+        return kind == SessionWork.Kind.LOCKED_GRACE ? interruptVirtualWork(ending) : stopped;
     }
 
     /** Why no work may begin under these locks any more, if that is so. */
     Optional<String> revocation() {
         return Optional.ofNullable(closed ? CLOSED : isSessionClosing ? SESSION_CLOSED : null);
+    }
+
+    private static CompletableFuture<Void> interruptVirtualWork(List<BackendLease> leases) {
+        return CompletableFuture.allOf(leases.stream()
+                .flatMap(lease -> lease.scope().stream())
+                .distinct()
+                .map(LockScope::interruptVirtualWork)
+                .toArray(CompletableFuture[]::new));
     }
 
     /** Notifies the work under these leases. The result completes when that of other threads has stopped. */

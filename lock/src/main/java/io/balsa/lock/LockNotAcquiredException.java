@@ -15,6 +15,16 @@ public final class LockNotAcquiredException extends RuntimeException {
         super(message(key, wait) + " (" + hint + ")");
     }
 
+    private LockNotAcquiredException(String message) {
+        super(message);
+    }
+
+    /** This failure, for a method whose only duration is easily mistaken for a wait. */
+    LockNotAcquiredException withoutWait(String method) {
+        return new LockNotAcquiredException(getMessage() + " (the duration in " + method
+                + "(key, ttl) is the TTL, not a wait; " + method + "(key, ttl, wait) waits)");
+    }
+
     private static String message(String key, Duration wait) {
         return wait.isZero()
                 ? "the lock '" + key + "' is held by another; wait for it, or try later"

@@ -2,12 +2,14 @@ package io.balsa.lock;
 
 import io.balsa.lock.internal.observers.EnclosingTransactions;
 import io.balsa.lock.internal.observers.SourcedLease;
+import io.balsa.lock.internal.observers.StoppableLease;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.SessionWork;
+import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.raft.internal.port.SystemClock;
@@ -53,11 +55,16 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     /** Completes after {@link #closed}, when the backend has responded to the releases or has failed to. */
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
+    private final VirtualWork virtualWork = new VirtualWork();
+
     /** Guarded by this. */
     private final List<Runnable> listeners = new ArrayList<>();
 
     /** Why this process takes the locks away from the work, or null. */
     private volatile String revocation;
+
+    /** Whether the maximum hold time has passed. Unlike a close, that is a loss. */
+    private volatile boolean hasOverrun;
 
     /** Whether a batch has met a busy key. Further batches would mostly be released again. */
     private volatile boolean isContended;
@@ -321,8 +328,10 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         String reason =
                 "the maximum hold time of " + Durations.toMillis(times.maxHold().orElseThrow())
                         + " ms has passed; raise holdAtMost if the work is only slow";
+        hasOverrun = true;
         ApplicationThreads.schedule(STOP_TIMEOUT, this::closeAsync);
         revoke(reason);
+        virtualWork.interrupt();
     }
 
     /**
@@ -344,6 +353,11 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         }
         // After the revocation, a scope that still lacks a key can't start its work.
         return leases.size() < keys.size() ? CompletableFuture.completedFuture(null) : closed;
+    }
+
+    /** Follows {@link #stop}. The result completes when no virtual thread is in its grace period any more. */
+    CompletableFuture<Void> interruptVirtualWork() {
+        return virtualWork.interruptForClose();
     }
 
     private synchronized void revoke(String reason) {
@@ -388,17 +402,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     /** One lease that is lost as soon as any of them is. */
     LockLease asOneLease() {
-        return new ForwardingLease(leases.get(0)) {
-            @Override
-            public boolean isValid() {
-                return LockScope.this.isValid();
-            }
-
-            @Override
-            public Registration onLost(Runnable listener) {
-                return LockScope.this.onLost(listener);
-            }
-        };
+        return new AllLeases();
     }
 
     @Override
@@ -484,8 +488,36 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         }
     }
 
+    private final class AllLeases extends ForwardingLease implements StoppableLease {
+        AllLeases() {
+            super(leases.get(0));
+        }
+
+        @Override
+        public boolean isValid() {
+            return LockScope.this.isValid();
+        }
+
+        @Override
+        public boolean isStillHeld() {
+            return leases.stream().allMatch(ScopedLease::isStillHeld);
+        }
+
+        @Override
+        public Registration onLost(Runnable listener) {
+            return LockScope.this.onLost(listener);
+        }
+
+        @Override
+        public Registration addVirtualWork(WorkInterrupter work) {
+            List<Registration> registrations =
+                    leases.stream().map(each -> each.addVirtualWork(work)).toList();
+            return () -> registrations.forEach(Registration::close);
+        }
+    }
+
     /** A lease for which the revocation of its scope is a loss. */
-    private final class ScopedLease extends ForwardingLease implements SourcedLease {
+    private final class ScopedLease extends ForwardingLease implements SourcedLease, StoppableLease {
         /**
          * The end of the latest work of {@code withLock} under this grant, or null. The scopes that share the grant
          * share this too.
@@ -515,6 +547,26 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         @Override
         public boolean isValid() {
             return revocation == null && lease.isValid();
+        }
+
+        @Override
+        public boolean isStillHeld() {
+            return !hasOverrun && !closed.isDone() && StoppableLease.isStillHeld(source());
+        }
+
+        @Override
+        public Registration addVirtualWork(WorkInterrupter work) {
+            Registration ofScope = virtualWork.add(work);
+            Registration ofSource = StoppableLease.interruptOnLoss(source(), work);
+            return () -> {
+                ofScope.close();
+                ofSource.close();
+            };
+        }
+
+        /** The backend's lease, or that of the earlier scope that this one reenters. */
+        private LockLease source() {
+            return lease instanceof SharedLease shared ? shared.lease : lease;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.lock.internal.observers.StoppableLease;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.raft.internal.platform.pools.Urgent;
@@ -32,7 +33,7 @@ public final class WhileHeld {
         WorkInterrupter interrupter = WorkInterrupter.begin();
         T value = null;
         Throwable failure = null;
-        try (Registration registration = lease.onLost(Urgent.task(interrupter::interrupt))) {
+        try (Registration registration = interruptOnLoss(lease, interrupter)) {
             Objects.requireNonNull(registration);
             value = action.call();
         } catch (Exception e) {
@@ -45,6 +46,13 @@ public final class WhileHeld {
             interrupter.keepInterruptOf(failure);
         }
         return run;
+    }
+
+    /** The close of an election leaves it to {@code onDeposed} to stop such an action, on either kind of thread. */
+    private static Registration interruptOnLoss(LockLease lease, WorkInterrupter interrupter) {
+        return lease instanceof Leadership
+                ? lease.onLost(Urgent.task(interrupter::interrupt))
+                : StoppableLease.interruptOnLoss(lease, interrupter);
     }
 
     private static <T> HeldRun<T> result(LockLease lease, boolean interrupted, T value, Throwable failure) {

@@ -10,6 +10,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.SessionWork;
 import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.statemachine.internal.local.TestCluster;
+import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionListener;
@@ -61,6 +62,7 @@ class SessionCloseTest {
 
     private final DistributedLock locks = NativeLock.on(wrapped);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final CompletableFuture<LockLease> elected = new CompletableFuture<>();
     private final CompletableFuture<RequestException> ended = new CompletableFuture<>();
 
     @BeforeAll
@@ -94,6 +96,7 @@ class SessionCloseTest {
         election.keepCampaigning(new LeadershipListener() {
             @Override
             public void onElected(LockLease lease) {
+                elected.complete(lease);
                 started.complete(null);
                 onElected.run();
             }
@@ -286,6 +289,53 @@ class SessionCloseTest {
             election.close(Duration.ZERO);
             assertThat(wouldWait()).isFalse();
             assertThat(observer.locks().show("election").isHeld()).isTrue();
+        } finally {
+            hanging.complete(null);
+        }
+    }
+
+    /** The listener hangs, as {@code System.exit} does while a shutdown hook runs. */
+    @ParameterizedTest
+    @ValueSource(strings = {"lost before", "lost meanwhile", "resigned, then lost"})
+    void aLeaderIsAwaitedOnlyWhileItsLeaseIsValid(String when) {
+        CompletableFuture<Void> deposed = new CompletableFuture<>();
+        CompletableFuture<Void> hanging = new CompletableFuture<>();
+        LeaderElection election = lead(() -> {}, () -> {
+            deposed.complete(null);
+            hanging.join();
+        });
+        try {
+            Leadership leadership = (Leadership) elected.join();
+            if (when.equals("lost meanwhile")) {
+                assertThat(wouldWait()).isTrue();
+            } else if (when.startsWith("resigned")) {
+                leadership.close();
+            }
+            observer.locks().release(LockId.parse(leadership.id()));
+            assertThat(leadership.lease.renew(HOUR)).isFalse();
+            deposed.join();
+            if (when.equals("lost before")) {
+                assertThat(wouldWait()).isFalse();
+            }
+            assertThat(CompletableFuture.runAsync(() -> election.close(HOUR), OWN_THREAD))
+                    .succeedsWithin(TestTimeouts.DEFAULT);
+            assertThat(wouldWait()).isFalse();
+        } finally {
+            hanging.complete(null);
+        }
+    }
+
+    @Test
+    void aListenerThatHearsOfTheEndOfItsCampaignIsNotAwaited() {
+        CompletableFuture<Void> hanging = new CompletableFuture<>();
+        CompletableFuture<Void> listener = ended.thenRun(hanging::join);
+        LeaderElection election = lead(() -> {}, () -> {});
+        try {
+            session.close();
+            await().until(ended::isDone);
+            assertThat(CompletableFuture.runAsync(() -> election.close(HOUR), OWN_THREAD))
+                    .succeedsWithin(TestTimeouts.DEFAULT);
+            assertThat(listener).isNotDone();
         } finally {
             hanging.complete(null);
         }

@@ -10,9 +10,14 @@ import java.util.concurrent.Executor;
  * listener of the session implements this too, so it also reaches the session through a wrapper. For Balsa's modules.
  */
 public interface SessionWork {
-    /** The kinds of work, in the order in which they stop. A leader may still need locks to stop its work. */
+    /**
+     * The kinds of work, in the order in which they stop. A leader may still need locks to stop its work. The time of
+     * each kind counts from the end of the {@link WorkInterrupter#GRACE} of its virtual threads.
+     */
     enum Kind {
+        LEADERSHIP_GRACE(WorkInterrupter.MAX_GRACE_WAIT),
         LEADERSHIP(Duration.ofSeconds(10)),
+        LOCKED_GRACE(WorkInterrupter.MAX_GRACE_WAIT),
         LOCKED(Duration.ofSeconds(1));
 
         private final long timeoutNanos;

@@ -1,7 +1,21 @@
 package io.balsa.raft.internal.client;
 
+import io.balsa.raft.internal.platform.pools.Urgent;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
 /** Interrupts a thread at most once, and only while it runs a piece of work. Such work may be nested. For Balsa's modules. Thread-safe. */
 public final class WorkInterrupter implements AutoCloseable {
+    /**
+     * How long a close lets a virtual thread work before it interrupts it. That interrupt closes the thread's socket,
+     * while a database goes on with the statement. A platform thread would have waited for the response, under its
+     * lock.
+     */
+    public static final Duration GRACE = Duration.ofSeconds(10);
+
+    /** Bounds the wait for a grace period, whose timer may be late. */
+    static final Duration MAX_GRACE_WAIT = GRACE.plusSeconds(1);
+
     private static final ThreadLocal<WorkInterrupter> INNERMOST = new ThreadLocal<>();
 
     private final Thread thread = Thread.currentThread();
@@ -14,6 +28,9 @@ public final class WorkInterrupter implements AutoCloseable {
     private boolean isClosed;
     private boolean hasInterrupted;
 
+    /** Completes when the work is interrupted or has finished. Null unless a grace period has begun. */
+    private CompletableFuture<Void> grace;
+
     /** Shared by the nested work of a thread, which has only one interrupt status. Its monitor guards all their fields. */
     private static final class ThreadState {
         /** How many pieces of work were interrupted, and are not closed yet. */
@@ -21,6 +38,12 @@ public final class WorkInterrupter implements AutoCloseable {
 
         /** Whether the application's own interrupt was pending when the first of them was interrupted. */
         private boolean wasInterrupted;
+
+        /** The commit for which interrupts are deferred, or null. */
+        private Object commit;
+
+        /** Whether an interrupt waits for the end of that commit. */
+        private boolean isInterruptDue;
     }
 
     private WorkInterrupter() {
@@ -49,7 +72,91 @@ public final class WorkInterrupter implements AutoCloseable {
                 if (state.interruptedWork++ == 0) {
                     state.wasInterrupted = beganInterrupted || thread.isInterrupted();
                 }
-                thread.interrupt();
+                deliver();
+                endGrace();
+            }
+        }
+    }
+
+    private void deliver() {
+        if (state.commit == null) {
+            thread.interrupt();
+        } else {
+            state.isInterruptDue = true;
+        }
+    }
+
+    /**
+     * Interrupts work whose lock stays held while a close waits for it: a virtual thread after its {@link #GRACE}, and
+     * any other at once. Further calls don't extend that period.
+     *
+     * @return completes when the work is interrupted or has finished
+     */
+    // The continuation only cancels the timer.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public CompletableFuture<Void> interruptForClose() {
+        synchronized (state) {
+            // A close does not wait for its own thread.
+            if (!thread.isVirtual() || thread == Thread.currentThread() || isWithinInterruptedWork()) {
+                interrupt();
+            } else if (grace == null && !isClosed) {
+                grace = new CompletableFuture<>();
+                grace.thenRun(ApplicationThreads.schedule(GRACE, Urgent.task(this::interrupt)));
+            }
+            return grace == null ? CompletableFuture.completedFuture(null) : grace;
+        }
+    }
+
+    private boolean isWithinInterruptedWork() {
+        return hasInterrupted || (outer != null && outer.isWithinInterruptedWork());
+    }
+
+    private void endGrace() {
+        if (grace != null) {
+            grace.complete(null);
+        }
+    }
+
+    /** Waits for results of {@link #interruptForClose}. */
+    public static void awaitGrace(CompletableFuture<?> graces) {
+        Uninterrupted.await(graces, MAX_GRACE_WAIT.toNanos());
+    }
+
+    /**
+     * Defers the interrupts of the calling thread's work until {@link #resumeAfter}, including one that is pending. On
+     * a virtual thread, they would make a commit fail that the database completes.
+     *
+     * @return false if the thread runs no such work, or is within another commit
+     */
+    public static boolean deferDuring(Object commit) {
+        WorkInterrupter work = INNERMOST.get();
+        if (work == null) {
+            return false;
+        }
+        ThreadState state = work.state;
+        synchronized (state) {
+            if (state.commit != null) {
+                return false;
+            }
+            state.commit = commit;
+            state.isInterruptDue = state.interruptedWork > 0 && Thread.interrupted();
+            return true;
+        }
+    }
+
+    /** Delivers the interrupt that the calling thread has deferred during this commit. Further calls do nothing. */
+    public static void resumeAfter(Object commit) {
+        WorkInterrupter work = INNERMOST.get();
+        if (work == null) {
+            return;
+        }
+        ThreadState state = work.state;
+        synchronized (state) {
+            if (commit.equals(state.commit)) {
+                state.commit = null;
+                if (state.isInterruptDue && state.interruptedWork > 0) {
+                    work.deliver();
+                }
             }
         }
     }
@@ -84,7 +191,10 @@ public final class WorkInterrupter implements AutoCloseable {
             if (hasInterrupted) {
                 state.interruptedWork--;
             }
-            if (state.interruptedWork > 0 || (hasInterrupted && state.wasInterrupted)) {
+            endGrace();
+            if (state.interruptedWork > 0) {
+                deliver();
+            } else if (hasInterrupted && state.wasInterrupted) {
                 thread.interrupt();
             } else if (hasInterrupted) {
                 Thread.interrupted();

@@ -87,24 +87,38 @@ final class AwaitedJobs implements SmartLifecycle, ApplicationListener<ContextCl
             Thread closing = Thread.currentThread();
             awaitJobs(thread -> !thread.equals(closing) && graces.stream().anyMatch(grace -> grace.covers(thread)));
         }
+        if (holders(lockingThreads()).anyMatch(Thread::isVirtual)) {
+            // The next phase stops these one after the other, so their grace periods would add up.
+            calls.beginStop();
+            elections.beginStop();
+            lockingThreads().forEach(LockingThreads::beginGrace);
+        }
+    }
+
+    private List<LockingThreads> lockingThreads() {
+        List<LockingThreads> all =
+                new ArrayList<>(singletons(LockingThreads.class).values());
+        singletons(LockingThreads.Owner.class).values().forEach(owner -> all.add(owner.lockingThreads()));
+        return all;
+    }
+
+    private Stream<Thread> holders(List<LockingThreads> others) {
+        return Stream.concat(
+                        Stream.of(calls.works().threads(), elections.threads()),
+                        others.stream().map(LockingThreads::threads))
+                .flatMap(List::stream);
     }
 
     private void awaitJobs(Predicate<Thread> isAwaited) {
         // Such a scheduler would keep starting runs until it is destroyed.
         singletons(ScheduledTaskHolder.class).values().forEach(holder -> holder.getScheduledTasks()
                 .forEach(task -> task.cancel(false)));
-        List<LockingThreads> others =
-                new ArrayList<>(singletons(LockingThreads.class).values());
-        singletons(LockingThreads.Owner.class).values().forEach(owner -> others.add(owner.lockingThreads()));
+        List<LockingThreads> others = lockingThreads();
         // A job may be between two locks when the wait below ends.
         calls.spare(isAwaited);
         others.forEach(other -> other.spare(isAwaited));
         try {
-            while (Stream.concat(
-                            Stream.of(calls.works().threads(), elections.threads()),
-                            others.stream().map(LockingThreads::threads))
-                    .flatMap(List::stream)
-                    .anyMatch(isAwaited)) {
+            while (holders(others).anyMatch(isAwaited)) {
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {

@@ -30,8 +30,10 @@ import java.lang.annotation.Target;
  *       Cancelling the caller's future ends the wait; work that has begun keeps its lock. With {@code @Async}, or within the
  *       caller's transaction, the method waits and runs on the calling thread.
  *   <li>With a {@code Mono}, a {@code Flux} or a Kotlin suspend function, each subscription acquires the lock without blocking, and then calls
- *       the method. {@link ReactiveCurrentLock#lease} has the token. Cancellation releases the lock, after a coroutine has finished, and a lost lock cancels the work.
- *       A subscriber that has no demand for a {@link #ttl} loses the lock.
+ *       the method. {@link ReactiveCurrentLock#lease} has the token. A lost lock cancels the work. After a
+ *       cancellation, a {@code Mono} that has begun goes on under its lock for up to one {@link #ttl}, unless it runs
+ *       in the caller's transaction or under {@link LeaderOnly}. Any other cancellation releases the lock, after a
+ *       coroutine has finished. A subscriber that has no demand for a {@link #ttl} loses the lock.
  *   <li>Other results whose work goes on after the call, such as a {@code Stream}, fail the start.
  *   <li>A run of a {@link org.springframework.scheduling.annotation.Scheduled} method is left out while the cluster does not answer, with
  *       one warning for an outage. Other callers get a {@link io.balsa.raft.client.RequestException}.

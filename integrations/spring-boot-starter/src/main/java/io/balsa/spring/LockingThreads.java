@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.spring.internal.held.Elections;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,9 @@ public abstract class LockingThreads implements SmartLifecycle {
     /** Guarded by the holders. */
     private boolean isStopped;
 
+    /** When the virtual threads are interrupted, or null unless a shutdown has begun. Guarded by the holders. */
+    private Long graceEndNanos;
+
     private volatile Predicate<Thread> isSpared = thread -> false;
 
     /** A bean that manages such an object, which is not a bean itself. */
@@ -42,6 +46,15 @@ public abstract class LockingThreads implements SmartLifecycle {
     /** Exempts threads from the interrupt at shutdown. */
     final void spare(Predicate<Thread> threads) {
         isSpared = threads;
+    }
+
+    /** Starts the time that virtual threads have before {@link #stop} interrupts them, unless it has begun. */
+    final void beginGrace() {
+        synchronized (holders) {
+            if (graceEndNanos == null) {
+                graceEndNanos = System.nanoTime() + WorkInterrupter.GRACE.toNanos();
+            }
+        }
     }
 
     /** The calling thread holds the lock from now on. Returns false if the application ends, and no other work should begin. */
@@ -69,6 +82,7 @@ public abstract class LockingThreads implements SmartLifecycle {
     public final void start() {
         synchronized (holders) {
             isStopped = false;
+            graceEndNanos = null;
         }
     }
 
@@ -85,23 +99,35 @@ public abstract class LockingThreads implements SmartLifecycle {
         return Elections.PHASE;
     }
 
-    /** Interrupts the threads that hold locks, and waits for them. */
+    /**
+     * Interrupts the threads that hold locks, and waits for them. A virtual thread is interrupted only after 10 s,
+     * since that would close its socket while a database goes on.
+     */
     @Override
     public final void stop() {
-        long beganNanos = System.nanoTime();
         synchronized (holders) {
             isStopped = true;
-            others().filter(isSpared.negate()).forEach(Thread::interrupt);
-            try {
-                long leftNanos = LONGEST_END_NANOS;
-                while (others().findAny().isPresent() && leftNanos > 0) {
-                    // Rounded up, because a wait of zero never ends.
-                    holders.wait(TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
-                    leftNanos = LONGEST_END_NANOS - (System.nanoTime() - beganNanos);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            Predicate<Thread> mustStop = isSpared.negate();
+            others().filter(mustStop).filter(thread -> !thread.isVirtual()).forEach(Thread::interrupt);
+            beginGrace();
+            awaitEnd(mustStop.and(Thread::isVirtual), graceEndNanos - System.nanoTime());
+            others().filter(mustStop).filter(Thread::isVirtual).forEach(Thread::interrupt);
+            awaitEnd(_ -> true, LONGEST_END_NANOS);
+        }
+    }
+
+    /** The caller holds the monitor of the holders. */
+    private void awaitEnd(Predicate<Thread> isAwaited, long timeoutNanos) {
+        long beganNanos = System.nanoTime();
+        try {
+            long leftNanos = timeoutNanos;
+            while (others().anyMatch(isAwaited) && leftNanos > 0) {
+                // Rounded up, because a wait of zero never ends.
+                holders.wait(TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+                leftNanos = timeoutNanos - (System.nanoTime() - beganNanos);
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -31,6 +31,7 @@ import org.springframework.util.CustomizableThreadCreator;
 
 /** A job that Spring would let finish at shutdown finishes under its lock. */
 @Tag("slow")
+@OnBothKindsOfThread
 class AwaitedJobsTest extends OneNodeTest {
     private static final long LONG_MILLIS = TestTimeouts.DEFAULT.toMillis();
 
@@ -64,10 +65,12 @@ class AwaitedJobsTest extends OneNodeTest {
         if (kind.startsWith("simple")) {
             SimpleAsyncTaskExecutor simple =
                     kind.endsWith("scheduler") ? new SimpleAsyncTaskScheduler() : new SimpleAsyncTaskExecutor();
+            simple.setVirtualThreads(Thread.currentThread().isVirtual());
             simple.setTaskTerminationTimeout(awaitMillis);
             return simple;
         }
         var pool = kind.endsWith("scheduler") ? new ThreadPoolTaskScheduler() : new ThreadPoolTaskExecutor();
+        pool.setVirtualThreads(Thread.currentThread().isVirtual());
         pool.setWaitForTasksToCompleteOnShutdown(true);
         pool.setAwaitTerminationMillis(awaitMillis);
         if (kind.startsWith("proxied")) {
@@ -161,7 +164,9 @@ class AwaitedJobsTest extends OneNodeTest {
 
     @Test
     void aJobIsInterruptedAfterThePeriod() {
-        Executor executor = executor("pool scheduler", 50);
+        ThreadPoolTaskScheduler executor = (ThreadPoolTaskScheduler) executor("pool scheduler", 50);
+        // A virtual thread would have another 10 s, which VirtualThreadShutdownTest waits for.
+        executor.setVirtualThreads(false);
         application(executor).run(context -> start(context, executor, "lock"));
         assertThat(outcome).isCompletedWithValue("interrupted");
     }

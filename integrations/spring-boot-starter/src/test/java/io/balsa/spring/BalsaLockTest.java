@@ -32,6 +32,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
+@OnBothKindsOfThread
 class BalsaLockTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -163,6 +164,8 @@ class BalsaLockTest {
 
     @Test
     void aTransactionBeginsAndEndsUnderTheLock() {
+        context.getBean(NotedTransactions.class).begins.clear();
+        context.getBean(NotedTransactions.class).commits.clear();
         orders.inTransaction();
         NotedTransactions transactions = context.getBean(NotedTransactions.class);
         assertThat(transactions.begins).containsExactly(true);
@@ -190,13 +193,15 @@ class BalsaLockTest {
     @Tag("slow")
     void theThreadIsInterruptedWhenTheLockIsLost() throws InterruptedException {
         CountDownLatch started = new CountDownLatch(1);
-        CompletableFuture<String> call = CompletableFuture.supplyAsync(() -> {
-            try {
-                return orders.wait(started);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException("the caller was to hear of the loss", e);
-            }
-        });
+        CompletableFuture<String> call = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return orders.wait(started);
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException("the caller was to hear of the loss", e);
+                    }
+                },
+                ThreadKinds.executor());
         started.await();
         takeAway("slow");
         assertThat(call)

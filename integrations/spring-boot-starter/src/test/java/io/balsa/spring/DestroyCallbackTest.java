@@ -19,6 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** The locks outlive the beans that use them, so a destroy callback can call another bean's guarded method. */
+@OnBothKindsOfThread
 class DestroyCallbackTest {
     private final List<String> written = new CopyOnWriteArrayList<>();
 

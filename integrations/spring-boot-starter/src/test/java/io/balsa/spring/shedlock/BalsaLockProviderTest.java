@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.Locks;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -39,7 +41,10 @@ import org.springframework.test.util.ReflectionTestUtils;
 /** Checks the provider as ShedLock uses it, between two instances of an application. */
 @Timeout(60)
 @Tag("slow")
+@OnBothKindsOfThread
 class BalsaLockProviderTest extends OneNodeTest {
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
     private String task;
     private final List<Session> sessions = new ArrayList<>();
     private BalsaLockProvider one;
@@ -47,7 +52,8 @@ class BalsaLockProviderTest extends OneNodeTest {
 
     @BeforeEach
     void startInstances(TestInfo test) {
-        task = test.getTestMethod().orElseThrow().getName();
+        // The lock of a task may outlive its test, which runs twice.
+        task = test.getTestMethod().orElseThrow().getName() + "-" + RUNS.incrementAndGet();
         one = instance();
         two = instance();
     }
@@ -258,13 +264,13 @@ class BalsaLockProviderTest extends OneNodeTest {
     @Test
     void nothingIsRememberedOfTasksWhoseTimeIsOver() {
         for (int i = 0; i < 3; i++) {
-            task = "task" + i;
+            task = "task" + RUNS.incrementAndGet();
             locked(one, ofMinutes(5), ofMillis(1)).unlock();
             Awaitility.await().until(() -> !atLeast().isHeld());
         }
         assertThat(lock(one)).isPresent();
         assertThat(((Map<?, ?>) ReflectionTestUtils.getField(one, "latest")).keySet())
-                .hasToString("[shedlock/task2]");
+                .hasToString("[shedlock/" + task + "]");
     }
 
     @Test

@@ -1,11 +1,14 @@
 package io.balsa.spring.internal.advice;
 
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.spring.internal.held.CallersTransaction;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.held.Permit;
 import io.balsa.spring.internal.held.RejectedCommit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
@@ -26,9 +29,25 @@ final class CallersReactiveTransaction implements TransactionSynchronization {
         if (!held(context).contains(held)) {
             transaction(context).ifPresent(transaction -> {
                 transaction.registerSynchronization(new CallersReactiveTransaction(held));
-                held.permit().map(Release::new).ifPresent(transaction::registerSynchronization);
+                held.permit().ifPresent(releaseOf(transaction).permits::add);
             });
         }
+    }
+
+    private static Release releaseOf(TransactionSynchronizationManager transaction) {
+        for (TransactionSynchronization each : transaction.getSynchronizations()) {
+            if (each instanceof Release known) {
+                return known;
+            }
+        }
+        Release release = new Release();
+        transaction.registerSynchronization(release);
+        return release;
+    }
+
+    /** Whether the subscriber has a transaction. */
+    static boolean isActive(ContextView context) {
+        return transaction(context).isPresent();
     }
 
     /** The locks that the subscriber's transaction keeps. */
@@ -54,7 +73,9 @@ final class CallersReactiveTransaction implements TransactionSynchronization {
     }
 
     /** Runs before the {@code AFTER_COMMIT} listeners. */
-    private record Release(Permit permit) implements TransactionSynchronization, PriorityOrdered {
+    private static final class Release implements TransactionSynchronization, PriorityOrdered {
+        private final List<Permit> permits = new CopyOnWriteArrayList<>();
+
         @Override
         public int getOrder() {
             return HIGHEST_PRECEDENCE;
@@ -62,7 +83,16 @@ final class CallersReactiveTransaction implements TransactionSynchronization {
 
         @Override
         public Mono<Void> afterCompletion(int status) {
-            return Mono.fromFuture(permit::release, true);
+            return Mono.fromFuture(this::release, true);
+        }
+
+        // The continuation only cancels the timer.
+        @SuppressWarnings("FutureReturnValueIgnored")
+        private CompletableFuture<Void> release() {
+            CompletableFuture<Void> awaited = Permit.releaseAll(permits).copy();
+            awaited.thenRun(
+                    ApplicationThreads.schedule(CallersTransaction.MAX_RELEASE_WAIT, () -> awaited.complete(null)));
+            return awaited;
         }
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.spring.internal.held.Permit;
 import io.balsa.spring.internal.held.RejectedCommit;
 import io.balsa.spring.internal.held.Term;
 import io.balsa.spring.internal.held.Works;
+import io.balsa.statemachine.session.Registration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,7 @@ final class LeaderInterceptor implements MethodInterceptor {
         }
         skipping.remove(name);
         HeldByThread.enter(term);
-        try {
+        try (Registration _ = work.interruptOnLoss(term)) {
             HeldByThread.keepForTransaction(term);
             return call.proceed();
         } catch (Exception failure) {

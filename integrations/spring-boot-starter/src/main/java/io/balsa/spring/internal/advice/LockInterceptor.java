@@ -10,7 +10,6 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Futures;
-import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.LeftOutRuns;
 import io.balsa.spring.internal.held.CallKeys;
@@ -120,7 +119,7 @@ final class LockInterceptor implements MethodInterceptor {
             }
             LockScope scope = null;
             try {
-                scope = LockScope.acquire(source, keys.missing(), guard.times());
+                scope = work.awaitLock(() -> LockScope.acquire(source, keys.missing(), guard.times()));
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
             } catch (LockNotAcquiredException held) {
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
@@ -287,7 +286,7 @@ final class LockInterceptor implements MethodInterceptor {
         }
         Object value;
         HeldByThread.enter(held);
-        try (Registration loss = held.onLost(Urgent.task(work::interrupt))) {
+        try (Registration loss = work.interruptOnLoss(held)) {
             Objects.requireNonNull(loss);
             value = call.proceed();
         } catch (Exception failure) {

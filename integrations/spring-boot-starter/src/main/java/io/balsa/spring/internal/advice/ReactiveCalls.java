@@ -6,15 +6,18 @@ import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.held.HeldByThread;
 import io.balsa.spring.internal.held.Permit;
+import io.balsa.spring.internal.held.Term;
 import io.balsa.statemachine.session.Registration;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -22,6 +25,7 @@ import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
@@ -34,22 +38,33 @@ import reactor.util.context.ContextView;
 // A cancellation does not wait for the release.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ReactiveCalls {
-    /** The locks and leaderships of a subscription, innermost first. Also their key in the context. */
-    private record Scope(List<Held> held) {}
+    /**
+     * The locks and leaderships of a subscription, innermost first. Also their key in the context.
+     *
+     * @param isRevoked whether the work of this or an enclosing guarded method was told to stop
+     */
+    private record Scope(List<Held> held, BooleanSupplier isRevoked) {
+        private static final Scope NONE = new Scope(List.of(), () -> false);
+
+        static Scope of(ContextView context) {
+            return context.getOrDefault(Scope.class, NONE);
+        }
+    }
 
     private ReactiveCalls() {}
 
     /**
      * Returns what the method would return, with the same type.
      *
-     * @param stallTimeout after this long without demand, a subscriber loses its permit
+     * @param ttl of the lock; empty for a leadership. A subscriber without demand loses its permit after this long, and
+     *     so does a {@link Mono} that goes on after a cancellation
      */
-    static Object guard(MethodInvocation call, Admission admission, Optional<Duration> stallTimeout) {
+    static Object guard(MethodInvocation call, Admission admission, Optional<Duration> ttl) {
         ReactiveAdapter adapter = adapterOf(call.getMethod());
         return adapted(
                 adapter,
-                Flux.deferContextual(context ->
-                        subscription((ProxyMethodInvocation) call, adapter, admission, stallTimeout, context)));
+                Flux.deferContextual(
+                        context -> subscription((ProxyMethodInvocation) call, adapter, admission, ttl, context)));
     }
 
     /** Calls the method, and makes the commit of the transaction around its publisher depend on the guard's lease. */
@@ -63,7 +78,7 @@ public final class ReactiveCalls {
     }
 
     public static List<Held> scopeOf(ContextView context) {
-        return context.getOrDefault(Scope.class, new Scope(List.of())).held();
+        return Scope.of(context).held();
     }
 
     private static ReactiveAdapter adapterOf(Method method) {
@@ -83,7 +98,7 @@ public final class ReactiveCalls {
             ProxyMethodInvocation call,
             ReactiveAdapter adapter,
             Admission admission,
-            Optional<Duration> stallTimeout,
+            Optional<Duration> ttl,
             ContextView context) {
         List<Held> outer = Stream.of(
                         scopeOf(context),
@@ -98,7 +113,7 @@ public final class ReactiveCalls {
         Supplier<CompletableFuture<Void>> stopped = ResultKind.isSuspending(call.getMethod())
                 ? CallCoroutines.observe(arguments)
                 : () -> CompletableFuture.completedFuture(null);
-        return Mono.<Optional<Permit>>create(sink -> {
+        Flux<Object> guarded = Mono.<Optional<Permit>>create(sink -> {
                     request.whenComplete((admitted, failure) -> {
                         if (failure == null) {
                             sink.success(admitted);
@@ -116,10 +131,13 @@ public final class ReactiveCalls {
                     if (HeldByThread.HAS_TRANSACTIONS) {
                         CallersReactiveTransaction.keep(permit.held(), context);
                     }
-                    Flux<Object> work =
-                            under(permit, outer, start.around(body(call, arguments, adapter, permit, outer)), stopped);
-                    return stallTimeout
-                            .map(timeout -> revokedIfStalled(work, permit, timeout))
+                    Flux<Object> work = under(
+                            permit,
+                            outer,
+                            Scope.of(context),
+                            start.around(body(call, arguments, adapter, permit, outer)),
+                            stopped);
+                    return ttl.map(timeout -> revokedIfStalled(work, permit, timeout))
                             .orElse(work);
                 })
                 .doFinally(signal -> {
@@ -129,6 +147,38 @@ public final class ReactiveCalls {
                             .thenCompose(over -> request)
                             .thenAccept(permit -> permit.ifPresent(Permit::release));
                 });
+        if (ttl.isEmpty() || !mayOutliveCancel(call.getMethod(), outer, context)) {
+            return guarded;
+        }
+        Supplier<Optional<Runnable>> deferral = () -> {
+            // The work begins only after the request is complete, so the join below does not block.
+            boolean mustStop = start.tryForbid()
+                    || Scope.of(context).isRevoked().getAsBoolean()
+                    || outer.stream().anyMatch(Held::isLost);
+            return mustStop ? Optional.empty() : request.join().map(permit -> revokeAfter(ttl.get(), permit));
+        };
+        String method = GuardPostProcessor.nameOf(ClassUtils.getUserClass(call.getThis()), call.getMethod());
+        return guarded.transform(
+                Operators.<Object, Object>lift((_, subscriber) -> new DeferredCancel<>(subscriber, method, deferral)));
+    }
+
+    /**
+     * A stream may have no end, and a coroutine keeps its lock until it has stopped. A cancellation also rolls back the
+     * caller's transaction, and lets the next leader begin, so work under those must stop too.
+     */
+    private static boolean mayOutliveCancel(Method method, List<Held> outer, ContextView context) {
+        return method.getReturnType() == Mono.class
+                && outer.stream().noneMatch(Term.class::isInstance)
+                && !(HeldByThread.HAS_TRANSACTIONS && CallersReactiveTransaction.isActive(context));
+    }
+
+    /** Returns what cancels the timer. */
+    private static Runnable revokeAfter(Duration ttl, Permit permit) {
+        return ApplicationThreads.schedule(
+                ttl,
+                () -> permit.revoke(new CancellationException("the work under lock '"
+                        + permit.held().lease().key() + "' was cancelled " + ttl.toMillis()
+                        + " ms after its subscriber, which is the lock's TTL; raise the ttl if it is only slow")));
     }
 
     private static Flux<Object> body(
@@ -145,10 +195,15 @@ public final class ReactiveCalls {
 
     /** The subscriber gets the terminal signal after the release, so that it finds the lock free, as after a blocking call. */
     private static Flux<Object> under(
-            Permit permit, List<Held> outer, Flux<Object> work, Supplier<CompletableFuture<Void>> stopped) {
+            Permit permit,
+            List<Held> outer,
+            Scope enclosing,
+            Flux<Object> work,
+            Supplier<CompletableFuture<Void>> stopped) {
         LockLease lease = permit.held().leases().get(0);
         Scope scope = new Scope(
-                Stream.concat(Stream.of(permit.held()), outer.stream()).toList());
+                Stream.concat(Stream.of(permit.held()), outer.stream()).toList(),
+                () -> permit.revoked().isDone() || enclosing.isRevoked().getAsBoolean());
         Registration loss =
                 permit.held().onLost(() -> permit.revoke(permit.held().lost()));
         AtomicBoolean isComplete = new AtomicBoolean();
@@ -209,10 +264,13 @@ public final class ReactiveCalls {
 
         /** Keeps the work from starting, and completes when it no longer runs on the subscribing thread. */
         CompletableFuture<Void> forbid() {
-            if (isDecided.compareAndSet(false, true)) {
-                over.complete(null);
-            }
+            tryForbid();
             return over;
+        }
+
+        /** Keeps the work from starting. Returns false if that was decided before. */
+        boolean tryForbid() {
+            return isDecided.compareAndSet(false, true) && over.complete(null);
         }
     }
 }

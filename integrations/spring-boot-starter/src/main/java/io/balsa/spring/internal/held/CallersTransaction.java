@@ -2,12 +2,13 @@ package io.balsa.spring.internal.held;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.internal.observers.SourcedLease;
+import io.balsa.raft.internal.client.Uninterrupted;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -19,6 +20,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * them up before its {@code AFTER_COMMIT} listeners run. Owned by the transaction's thread.
  */
 public final class CallersTransaction implements TransactionSynchronization {
+    /**
+     * How long a completed transaction waits for the release of its locks. It still has its database connection, so a
+     * longer wait would drain the pool while the cluster does not respond.
+     */
+    public static final Duration MAX_RELEASE_WAIT = Duration.ofMillis(250);
+
     private final Set<Kept> kept = new LinkedHashSet<>();
     private final List<Permit> permits = new ArrayList<>();
 
@@ -169,9 +176,10 @@ public final class CallersTransaction implements TransactionSynchronization {
             if (TransactionSynchronizationManager.getResource(CallersTransaction.class) == CallersTransaction.this) {
                 CallersTransaction.this.suspend();
             }
-            // A listener may ask another session for the lock, or another process.
-            CompletableFuture.allOf(permits.stream().map(Permit::release).toArray(CompletableFuture[]::new))
-                    .join();
+            // A listener may ask another session for the lock, or another process. In this session, its request follows
+            // the
+            // release in any case.
+            Uninterrupted.await(Permit.releaseAll(permits), MAX_RELEASE_WAIT.toNanos());
         }
     }
 }

@@ -3,20 +3,27 @@ package io.balsa.spring.internal.held;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockScope;
 import io.balsa.lock.internal.observers.EnclosingTransactions;
+import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.statemachine.session.Registration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -28,19 +35,75 @@ public final class CommitChecks implements BeanPostProcessor, EnclosingTransacti
     /** The locks of the {@code withLock} calls whose work a thread runs. Nested calls don't reenter them. */
     private static final ThreadLocal<Deque<Held>> WORKING = new ThreadLocal<>();
 
+    /**
+     * The transactions that work has begun after a close told it to stop, such as one that saves its position. They may
+     * commit while the locks are still held. One that was open at the close may be incomplete, so it is rolled back.
+     */
+    private static final Set<TransactionExecution> BEGUN_AFTER_CLOSE =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private static final TransactionExecutionListener CHECK = new TransactionExecutionListener() {
         @Override
+        public void beforeBegin(TransactionExecution transaction) {
+            if (locksOfThread().anyMatch(held -> !held.isValid() && held.isStillHeld())) {
+                BEGUN_AFTER_CLOSE.add(transaction);
+            }
+        }
+
+        @Override
         public void beforeCommit(TransactionExecution transaction) {
-            HeldByThread.all().forEach(RejectedCommit::throwIfLost);
-            Optional.ofNullable(WORKING.get()).ifPresent(locks -> locks.forEach(RejectedCommit::throwIfLost));
+            // Before the check, so that no interrupt falls between the two. Releasing a savepoint commits nothing.
+            if (transaction.isNewTransaction()
+                    && WorkInterrupter.deferDuring(transaction)
+                    && TransactionSynchronizationManager.isSynchronizationActive()) {
+                TransactionSynchronizationManager.registerSynchronization(new ResumeInterrupts(transaction));
+            }
+            locksOfThread()
+                    .filter(Held::isLost)
+                    .filter(held -> !BEGUN_AFTER_CLOSE.contains(transaction) || !held.isStillHeld())
+                    .forEach(RejectedCommit::throwIfLost);
             CallersTransaction.checkKept();
         }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, Throwable failure) {
+            WorkInterrupter.resumeAfter(transaction);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, Throwable failure) {
+            WorkInterrupter.resumeAfter(transaction);
+        }
     };
+
+    /** A manager calls {@link #CHECK} only after the {@code AFTER_COMMIT} listeners, which are ordinary work again. */
+    private record ResumeInterrupts(TransactionExecution transaction)
+            implements TransactionSynchronization, PriorityOrdered {
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCommit() {
+            WorkInterrupter.resumeAfter(transaction);
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            WorkInterrupter.resumeAfter(transaction);
+        }
+    }
 
     /** Never stopped, since a call may belong to another application context. Closing its locks stops the work. */
     private final LockedCalls calls = new LockedCalls(List.of());
 
     private final Registration installation = EnclosingTransactions.install(this);
+
+    private static Stream<Held> locksOfThread() {
+        return Stream.concat(
+                HeldByThread.all().stream(), Stream.ofNullable(WORKING.get()).flatMap(Deque::stream));
+    }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {

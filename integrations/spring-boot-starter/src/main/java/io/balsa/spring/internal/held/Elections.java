@@ -68,7 +68,19 @@ public final class Elections implements SmartLifecycle, DisposableBean {
         }
     }
 
-    /** Returns when the work of all leaderships has ended. Waits for each election for at most 10 s. */
+    /** Ends all leaderships, without waiting for their work. */
+    public void beginStop() {
+        List<Registration> ending;
+        synchronized (this) {
+            ending = List.copyOf(campaigns.values());
+        }
+        ending.forEach(Registration::close);
+    }
+
+    /**
+     * Returns when the work of all leaderships has ended. Waits for each election for at most 10 s, after the grace
+     * period of its virtual threads.
+     */
     @Override
     public void stop() {
         Map<LeaderElection, Registration> ended;

@@ -4,6 +4,7 @@ import io.balsa.lock.HeldRun;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockLostException.Outcome;
+import io.balsa.lock.internal.observers.StoppableLease;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,11 @@ public interface Held {
 
     default boolean isValid() {
         return leases().stream().allMatch(LockLease::isValid);
+    }
+
+    /** Whether each lease is valid, or is invalid only because of a close that has not yet begun to release it. */
+    default boolean isStillHeld() {
+        return leases().stream().allMatch(StoppableLease::isStillHeld);
     }
 
     /** Calls the listener for each lease that is lost. */

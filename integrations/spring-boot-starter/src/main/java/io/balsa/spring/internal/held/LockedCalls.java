@@ -1,6 +1,7 @@
 package io.balsa.spring.internal.held;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.spring.BalsaLock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -56,11 +57,19 @@ public final class LockedCalls implements SmartLifecycle {
         isRunning = true;
     }
 
+    /** Tells the calls to stop, without waiting for them. */
+    // The wait is left to stop().
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public void beginStop() {
+        areEnding = true;
+        works.interruptForClose(isSpared);
+    }
+
     @Override
     public void stop() {
         areEnding = true;
         isRunning = false;
-        works.interrupt(isSpared);
+        WorkInterrupter.awaitGrace(works.interruptForClose(isSpared));
         try {
             if (!works.awaitEnd(TimeUnit.SECONDS.toNanos(LONGEST_END_SECONDS))
                     && works.threads().stream().noneMatch(isSpared)) {

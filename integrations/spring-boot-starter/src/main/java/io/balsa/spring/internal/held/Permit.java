@@ -2,7 +2,6 @@ package io.balsa.spring.internal.held;
 
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.platform.pools.Urgent;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
 import java.util.Objects;
@@ -58,7 +57,7 @@ public final class Permit {
         List<Registration> borrowed =
                 held.leases().stream().map(ThreadBoundLock::workUnder).toList();
         try (Works.Work work = works.begin();
-                Registration loss = held.onLost(Urgent.task(work::interrupt));
+                Registration loss = work.interruptOnLoss(held);
                 Registration scope = HeldByThread.enter(held, outer)) {
             Objects.requireNonNull(loss);
             Objects.requireNonNull(scope);
@@ -98,5 +97,10 @@ public final class Permit {
         } finally {
             released.complete(null);
         }
+    }
+
+    /** Releases the permits together, so that the timeouts of an outage don't add up. */
+    public static CompletableFuture<Void> releaseAll(List<Permit> permits) {
+        return CompletableFuture.allOf(permits.stream().map(Permit::release).toArray(CompletableFuture[]::new));
     }
 }

@@ -56,9 +56,15 @@ public final class Term implements Held {
     }
 
     /** Interrupts the work of this leadership, and lets no other work begin. */
+    // The close of the election waits for the grace period.
+    @SuppressWarnings("FutureReturnValueIgnored")
     synchronized void end() {
         isOver = true;
-        works.interrupt(thread -> false);
+        if (isStillHeld()) {
+            works.interruptForClose(_ -> false);
+        } else {
+            works.interrupt();
+        }
     }
 
     /** Waits until the work of this leadership has ended. The next leader must not begin before. */

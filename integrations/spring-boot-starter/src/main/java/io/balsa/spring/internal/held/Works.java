@@ -1,14 +1,18 @@
 package io.balsa.spring.internal.held;
 
+import io.balsa.lock.internal.observers.StoppableLease;
 import io.balsa.raft.internal.client.WorkInterrupter;
+import io.balsa.statemachine.session.Registration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The work under one lock: threads, which can be interrupted, and futures. Thread-safe. */
 public final class Works {
@@ -20,10 +24,51 @@ public final class Works {
     public final class Work implements AutoCloseable {
         private final WorkInterrupter interrupter = WorkInterrupter.begin();
 
+        // Guarded by the enclosing object.
+        private boolean isWaiting;
+        private boolean isClosing;
+
         private Work() {}
 
+        /** Interrupts the thread when the lock is lost or closed, until the result is closed. */
+        public Registration interruptOnLoss(Held held) {
+            List<Registration> registrations = held.leases().stream()
+                    .map(lease -> StoppableLease.interruptOnLoss(lease, interrupter))
+                    .toList();
+            return () -> registrations.forEach(Registration::close);
+        }
+
+        /**
+         * Runs the wait for a lock. A close interrupts that at once, also on a virtual thread, since it uses no socket.
+         */
+        public <T> T awaitLock(Supplier<T> acquisition) {
+            setWaiting(true);
+            try {
+                return acquisition.get();
+            } finally {
+                setWaiting(false);
+            }
+        }
+
+        private void setWaiting(boolean waits) {
+            synchronized (Works.this) {
+                isWaiting = waits;
+                if (waits && isClosing) {
+                    interrupt();
+                }
+            }
+        }
+
+        private CompletableFuture<Void> interruptForClose() {
+            isClosing = true;
+            if (isWaiting) {
+                interrupt();
+            }
+            return interrupter.interruptForClose();
+        }
+
         /** Interrupts the thread once, unless the work has ended. */
-        public void interrupt() {
+        private void interrupt() {
             interrupter.interrupt();
         }
 
@@ -79,10 +124,25 @@ public final class Works {
         return works.stream().map(work -> work.interrupter.thread()).toList();
     }
 
-    /** Interrupts the futures, and all threads that are not spared. */
-    synchronized void interrupt(Predicate<Thread> isSpared) {
-        works.stream().filter(work -> !isSpared.test(work.interrupter.thread())).forEach(Work::interrupt);
+    /** Interrupts the threads and the futures at once. */
+    synchronized void interrupt() {
+        works.forEach(Work::interrupt);
         List.copyOf(futures.values()).forEach(Runnable::run);
+    }
+
+    /**
+     * Interrupts the futures, and all threads that are not spared: a virtual one after its
+     * {@link WorkInterrupter#GRACE}.
+     *
+     * @return completes when no thread is in that grace period any more
+     */
+    synchronized CompletableFuture<Void> interruptForClose(Predicate<Thread> isSpared) {
+        CompletableFuture<?>[] graces = works.stream()
+                .filter(work -> !isSpared.test(work.interrupter.thread()))
+                .map(Work::interruptForClose)
+                .toArray(CompletableFuture[]::new);
+        List.copyOf(futures.values()).forEach(Runnable::run);
+        return CompletableFuture.allOf(graces);
     }
 
     /**

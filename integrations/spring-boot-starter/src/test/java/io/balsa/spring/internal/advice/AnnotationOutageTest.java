@@ -82,9 +82,9 @@ class AnnotationOutageTest {
                             calls.add(guarded.mono("mono-" + name, work).toFuture());
                         });
                         // One works, and one waits.
+                        CompletableFuture<String> goesOn = new CompletableFuture<>();
                         List<CompletableFuture<String>> cancelled = Stream.generate(
-                                        () -> guarded.mono("cancelled", new CompletableFuture<>())
-                                                .toFuture())
+                                        () -> guarded.mono("cancelled", goesOn).toFuture())
                                 .limit(2)
                                 .toList();
                         SimpleLock task = context.getBean(LockProvider.class)
@@ -98,6 +98,7 @@ class AnnotationOutageTest {
                         returns.complete("done");
                         fails.completeExceptionally(new IllegalStateException("of the work"));
                         cancelled.forEach(call -> call.cancel(true));
+                        goesOn.complete("done");
                         task.unlock();
                         await().until(() -> calls.stream().allMatch(CompletableFuture::isDone));
                         assertThat(calls)

@@ -7,6 +7,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.spring.LeaderOnly;
 import io.balsa.spring.LeadershipGainedEvent;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
 import io.balsa.spring.internal.held.Elections;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.springframework.integration.transaction.PseudoTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The leadership ends while one method with {@link LeaderOnly} calls another. The work of both must end. */
+@OnBothKindsOfThread
 class LeaderScopeTest extends OneNodeTest {
     static class Jobs {
         @LeaderOnly("jobs")

@@ -11,7 +11,9 @@ import io.balsa.lock.NativeLock;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.CurrentLock;
 import io.balsa.spring.NotedTransactions;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
+import io.balsa.spring.ThreadKinds;
 import io.balsa.spring.internal.held.LockedCalls;
 import io.balsa.statemachine.session.LockId;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A method with {@link BalsaLock} keeps its lock while its work goes on after it has returned. */
+@OnBothKindsOfThread
 class LockScopeTest extends OneNodeTest {
     private static DistributedLock locks;
 
@@ -184,13 +187,15 @@ class LockScopeTest extends OneNodeTest {
     @Test
     void aCallWithinDoesNotKeepTheInterruptFromTheOuterCall() throws InterruptedException {
         CountDownLatch started = new CountDownLatch(1);
-        CompletableFuture<Void> call = CompletableFuture.runAsync(() -> {
-            try {
-                caller.waitTwice(work, started);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException("the caller was to hear of the loss", e);
-            }
-        });
+        CompletableFuture<Void> call = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        caller.waitTwice(work, started);
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException("the caller was to hear of the loss", e);
+                    }
+                },
+                ThreadKinds.executor());
         started.await();
         takeAway("outer");
         assertThat(call)

@@ -2,6 +2,7 @@ package io.balsa.spring.internal.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
@@ -12,7 +13,10 @@ import io.balsa.spring.BalsaLock;
 import io.balsa.spring.CurrentLock;
 import io.balsa.spring.LeaderOnly;
 import io.balsa.spring.LeadershipGainedEvent;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.TestApplications;
+import io.balsa.spring.internal.held.Election;
+import io.balsa.spring.internal.held.Elections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,6 +42,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** A holder reads a balance of 100, and loses its lock. The next holder adds 10. The first one must not write 101. */
 @Timeout(60)
+@OnBothKindsOfThread
 class LostLockTransactionTest {
     private static EmbeddedDatabase database;
     private static JdbcTemplate sql;
@@ -184,6 +189,9 @@ class LostLockTransactionTest {
 
     @Test
     void aDeposedLeaderRollsBackAndSaysSo() {
+        // The run on the other kind of thread may have resigned.
+        Election election = application.getBean(Elections.class).join("jobs");
+        await().until(election::term, term -> term != null && !term.isOver());
         assertThatThrownBy(() -> account.asLeader(LostLockTransactionTest::addOneWhileOvertaken))
                 .isInstanceOf(LockLostException.class);
         assertThat(balance()).isEqualTo(110);

@@ -7,6 +7,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.spring.LeaderOnly;
 import io.balsa.spring.LeadershipGainedEvent;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
 import io.balsa.spring.ReactiveCurrentLock;
 import io.balsa.spring.internal.held.Elections;
@@ -27,6 +28,7 @@ import reactor.core.publisher.Mono;
 
 /** {@link LeaderOnly} on methods that return futures and publishers. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OnBothKindsOfThread
 class NonBlockingLeaderTest extends OneNodeTest {
     private final CompletableFuture<LockLease> elected = new CompletableFuture<>();
     private final Elections elections = new Elections(observer, Duration.ofSeconds(10), event -> {

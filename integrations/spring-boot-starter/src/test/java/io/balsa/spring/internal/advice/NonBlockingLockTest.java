@@ -12,6 +12,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.CurrentLock;
 import io.balsa.spring.NotedTransactions;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
 import io.balsa.spring.ReactiveCurrentLock;
 import io.balsa.spring.internal.held.HeldByThread;
@@ -66,6 +67,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** {@link BalsaLock} on methods that return futures and publishers. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OnBothKindsOfThread
 class NonBlockingLockTest extends OneNodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final ThreadLocal<String> USER = new ThreadLocal<>();
@@ -324,11 +326,15 @@ class NonBlockingLockTest extends OneNodeTest {
     void aCancellationThatRacesWithTheGrantLeaksNoLock() {
         for (int i = 0; i < 100; i++) {
             LockLease held = holdElsewhere();
-            Disposable subscription = work.mono(Mono::never).subscribe();
+            Disposable subscription = work.flux(Flux::never).subscribe();
+            CompletableFuture<Object> goesOn = new CompletableFuture<>();
+            Disposable single = work.mono(() -> Mono.fromFuture(goesOn)).subscribe();
             CompletableFuture<Object> future = work.future(() -> CompletableFuture.completedFuture(null));
             held.close();
             subscription.dispose();
+            single.dispose();
             future.cancel(true);
+            goesOn.complete(null);
         }
     }
 

@@ -11,6 +11,7 @@ import io.balsa.lock.NativeLock;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.CurrentLock;
 import io.balsa.spring.NotedTransactions;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
 import io.balsa.spring.ReactiveCurrentLock;
 import io.balsa.spring.internal.held.Held;
@@ -30,6 +31,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 
 /** The attributes {@code keys} and {@code holdAtMost}, and keys that probably don't mean what they say. */
+@OnBothKindsOfThread
 class SeveralKeysTest extends OneNodeTest {
     private final DistributedLock locks = NativeLock.on(observer);
     private final LockedCalls calls = new LockedCalls(List.of());

@@ -18,6 +18,7 @@ import io.balsa.lock.NativeSemaphore;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.CurrentLock;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.TestApplications;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
@@ -57,6 +58,7 @@ import reactor.core.publisher.Mono;
 
 /** A transaction keeps the locks of the {@code withLock} calls inside it. */
 @Timeout(60)
+@OnBothKindsOfThread
 class WithLockTransactionsTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final LockTimes NO_WAIT = LockTimes.waitAtMost(Duration.ZERO).withTtl(LONG);

@@ -38,6 +38,10 @@ public final class LedgerUpgrade {
         for (String name : NAMES) {
             members.start(name, BUILD_1);
         }
+        // Unlike a client's call, this fails at once if a member can't start.
+        for (String name : NAMES) {
+            members.await(name, "leader", NAMES::contains);
+        }
         Tellers tellers = new Tellers(client());
         try (tellers;
                 ReplicatedClient<Ledger> office = Ledger.SCHEMA.connect(client())) {

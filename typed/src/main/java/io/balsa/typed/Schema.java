@@ -84,6 +84,15 @@ public final class Schema<S> {
     }
 
     /**
+     * Gives a member this state without starting it, as in {@code TestGroup.start(3, schema::setUp)}. Call it through
+     * {@link #attach}.
+     */
+    @SuppressWarnings("unchecked") // The functions of a typed replica read an object of its schema's class.
+    public RaftGroup.Builder<S> setUp(RaftGroup.Builder<?> member) {
+        return (RaftGroup.Builder<S>) member.state(new TypedLayer<>(build));
+    }
+
+    /**
      * The typed calls of a replica that {@link #setUp} has described, as in {@code host.group("eu",
      * Accounts.class).map(schema::attach)}. It is cheap, so look the replica up for each use.
      *

@@ -22,6 +22,7 @@ import io.balsa.statemachine.EnvelopeDecoder;
 import io.balsa.statemachine.QueryDecoder;
 import io.balsa.statemachine.SnapshotDecoder;
 import io.balsa.statemachine.session.AnswerDecoder;
+import io.balsa.typed.internal.state.TypedCallDecoder;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 
@@ -46,7 +47,8 @@ public enum Target {
     ANSWER,
     SNAPSHOT,
     HISTORY,
-    CAP_MESSAGE;
+    CAP_MESSAGE,
+    TYPED_CALL;
 
     /** The bytes that decoding may allocate for each byte of the input. Objects are larger than their encoded form. */
     private static final long BYTES_PER_INPUT_BYTE = 1000;
@@ -73,7 +75,8 @@ public enum Target {
             Map.entry(ANSWER, new AnswerDecoder()),
             Map.entry(SNAPSHOT, new SnapshotDecoder()),
             Map.entry(HISTORY, new HistoryDecoder()),
-            Map.entry(CAP_MESSAGE, new CapMessageDecoder()));
+            Map.entry(CAP_MESSAGE, new CapMessageDecoder()),
+            Map.entry(TYPED_CALL, new TypedCallDecoder()));
 
     public Decoder decoder() {
         return DECODERS.get(this);

@@ -24,6 +24,7 @@ class ManualTest {
     static void findSources() throws IOException {
         for (String module : List.of(
                 "raft",
+                "typed",
                 "statemachine",
                 "lock",
                 "discovery",

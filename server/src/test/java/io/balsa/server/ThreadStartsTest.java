@@ -51,6 +51,7 @@ class ThreadStartsTest {
                         .withImportOption(location -> !location.contains("/proto/") && !location.contains("/pools/"))
                         .importPackages(
                                 "io.balsa.raft",
+                                "io.balsa.typed",
                                 "io.balsa.statemachine",
                                 "io.balsa.backends",
                                 "io.balsa.lock",

@@ -52,7 +52,9 @@ final class LedgerProcesses {
     /** A member responds only once it has caught up with its group. */
     String ask(String name, String question) throws IOException {
         Process process = processes.get(name);
-        process.outputWriter().append(question).append('\n').flush();
+        if (process.isAlive()) {
+            process.outputWriter().append(question).append('\n').flush();
+        }
         String response = process.inputReader().readLine();
         if (response == null) {
             throw new IOException(name + " has exited");

@@ -69,7 +69,7 @@ final class CollectionChecks {
     }
 
     /** The JDK has no method for this. A lookup shows it, and is undone, so that a large map needs no copy. */
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings({"unchecked", "NonApiType"})
     private static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
         var map = (LinkedHashMap<Object, Object>) (given.size() < 2 ? given.clone() : given);
         while (map.size() < 2) {

@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
@@ -114,7 +115,7 @@ final class CollectionCodec extends MutableCodec {
                         "two of its keys have the same content, so their order is undefined; use a LinkedHashSet or LinkedHashMap");
             }
         }
-        return list.stream().map(SortedItem::item).toList();
+        return list.stream().map(SortedItem::item).collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** Otherwise keys may differ only in a member that the group has not adopted. They merge, as in the old build. */

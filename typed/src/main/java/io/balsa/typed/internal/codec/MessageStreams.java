@@ -80,7 +80,7 @@ public final class MessageStreams {
         return (int) (Thread.currentThread().threadId() % PLACES);
     }
 
-    /** @param content writes one item */
+    /** Returns the bytes of the one item that a function writes. */
     public static byte[] write(Consumer<JsonGenerator> content) {
         int place = place();
         Output kept = OUTPUTS.getAndSet(place, null);

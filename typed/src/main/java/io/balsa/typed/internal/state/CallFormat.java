@@ -57,7 +57,11 @@ public final class CallFormat {
         return type;
     }
 
-    /** @throws IllegalArgumentException if the call is not in the schema, or has a value that would not come back */
+    /**
+     * Encodes a command or a query.
+     *
+     * @throws IllegalArgumentException if the call is not in the schema, or has a value that would not come back
+     */
     public byte[] encode(Object call) {
         CallType type = typeOf(call);
         return MessageStreams.write(to -> {
@@ -143,7 +147,8 @@ public final class CallFormat {
      * @throws OutcomeUnknownException if the command was applied, but its result is lost
      * @throws IllegalStateException if that happens to the result of a query
      */
-    @SuppressWarnings("unchecked") // The codec was made for the type that the call declares.
+    // The codec was made for the type that the call declares.
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <R> R result(Object call, byte[] response) {
         CallType type = typeOf(call);
         Response decoded;

@@ -283,7 +283,8 @@ class ArchitectureTest {
      */
     @ArchTest
     static final ArchRule NO_ROOM_KNOWS_THE_FRONT_DOOR = noClasses()
-            .that(resideInAPackage(ROOT + ".*..").and(not(nameMatching(".*[.](LocalGroup|NodeBuilderAccess)"))))
+            .that(resideInAPackage(ROOT + ".*..")
+                    .and(not(nameMatching(".*[.](LocalGroup|NodeBuilderAccess|StateLayerAccess)"))))
             .should()
             .dependOnClassesThat(resideInAPackage(ROOT)
                     .and(not(nameMatching(

@@ -16,9 +16,11 @@ import io.balsa.typed.internal.state.TypedState;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -158,6 +160,74 @@ class CallFormatTest {
         assertThatThrownBy(() -> callAcross(new Rank(), Rank.class))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageStartingWith("Rank was applied, but its result is lost");
+    }
+
+    record Cell(int x, int y) {}
+
+    static final class Histogram {
+        final long[] buckets = new long[1024];
+    }
+
+    record Plot(Set<Cell> cells, List<Histogram> histograms) implements Command<Shop, Void> {
+        @Override
+        public Void apply(Shop shop) {
+            return null;
+        }
+    }
+
+    @Test
+    void aCommandThatWouldCostFarMoreThanItsSizeIsRefused() {
+        BuildSchema<Shop> build = SchemaAccess.buildOf(Schema.of(Shop::new, Plot.class));
+        Set<Cell> colliding = new LinkedHashSet<>();
+        Set<Cell> grid = new LinkedHashSet<>();
+        for (int i = 0; i < 1_000; i++) {
+            colliding.add(new Cell(i, -31 * i));
+            grid.add(new Cell(i / 10, i % 10));
+        }
+        byte[] emptyObjects =
+                HexFormat.of().parseHex("830164506c6f74a16a686973746f6772616d739f" + "a0".repeat(500_000) + "ff");
+        TypedLayer<Shop> layer = new TypedLayer<>(build);
+
+        layer.validate(build.format().encode(new Plot(grid, List.of(new Histogram()))));
+        assertThatThrownBy(() -> layer.validate(build.format().encode(new Plot(colliding, List.of()))))
+                .hasMessageContaining("the same hash code");
+        assertThatThrownBy(() -> layer.validate(emptyObjects)).hasMessageContaining("too many objects");
+    }
+
+    static final class Parcel {
+        String label;
+    }
+
+    @StoredAs("Parcel")
+    static final class ChangedParcel {
+        String label;
+        String note;
+
+        @Retired
+        int weight = 1;
+    }
+
+    record Send(Parcel parcel) implements Command<Shop, String> {
+        @Override
+        public String apply(Shop shop) {
+            return parcel.label;
+        }
+    }
+
+    @StoredAs("Send")
+    record SendChanged(ChangedParcel parcel) implements Command<Shop, String> {
+        @Override
+        public String apply(Shop shop) {
+            return parcel.label;
+        }
+    }
+
+    @Test
+    void emptyAndRetiredFieldsOfAClassAreNoUseOfThem() {
+        ChangedParcel parcel = new ChangedParcel();
+        parcel.label = "a";
+
+        assertThat(callAcross(new SendChanged(parcel), Send.class)).isEqualTo("a");
     }
 
     record Anything() implements Command<Shop, Object> {

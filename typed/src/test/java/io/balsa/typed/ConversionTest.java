@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.typed.internal.state.SchemaAccess;
 import io.balsa.typed.internal.state.TypedState;
@@ -135,6 +136,66 @@ class ConversionTest {
 
         assertThat(Snapshots.read(schema, snapshotOf(state)).users.get("bob").tier())
                 .isEqualTo(BankBuilds.RetiringTier.IRON);
+    }
+
+    static final class Block {
+        Block previous;
+    }
+
+    static final class Chain {
+        final Map<Integer, Block> blocks = new HashMap<>();
+    }
+
+    @StoredAs("Block")
+    static final class BlockWithFee {
+        BlockWithFee previous;
+        long fee = 1;
+    }
+
+    @StoredAs("Chain")
+    static final class ChainWithFees {
+        final Map<Integer, BlockWithFee> blocks = new HashMap<>();
+        final BlockWithFee root = new BlockWithFee();
+        BlockWithFee current = root;
+    }
+
+    @Test
+    void aLongChainOfObjectsIsConvertedAndAddedFieldsKeepSharing() throws IOException {
+        Chain chain = new Chain();
+        for (int i = -20_000; i < 0; i++) {
+            chain.blocks.put(i, new Block());
+            chain.blocks.get(i).previous = chain.blocks.get(i - 1);
+        }
+        var state = restored(Schema.of(ChainWithFees::new), Snapshots.write(Schema.of(Chain::new), chain));
+        state.value().blocks.values().forEach(block -> block.fee = 9);
+
+        state.apply(state.plan().command().orElseThrow());
+
+        assertThat(state.value().blocks.values()).allMatch(block -> block.fee == 1);
+        assertThat(state.value().current).isSameAs(state.value().root);
+    }
+
+    @StoredAs("Chain")
+    static final class TimedChain implements Timed {
+        final Map<Integer, Block> blocks = new HashMap<>();
+        transient long calls;
+
+        @Override
+        public void advance(long index, long timeMillis) {
+            calls++;
+        }
+    }
+
+    @Test
+    void aStateGetsTheTimeFromTheAdoptionOnAndThenNeedsIt() throws IOException {
+        var state = restored(Schema.of(TimedChain::new), Snapshots.write(Schema.of(Chain::new), new Chain()));
+        state.advance(1, 1);
+        state.apply(state.plan().command().orElseThrow());
+        state.advance(2, 2);
+
+        assertThat(state.value().calls).isEqualTo(1);
+        assertThatThrownBy(() -> restored(Schema.of(Chain::new), snapshotOf(state)))
+                .hasMessageContaining("lacks 'Chain is timed'");
     }
 
     @Test

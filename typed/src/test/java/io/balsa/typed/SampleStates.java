@@ -1304,4 +1304,258 @@ final class SampleStates {
             return n;
         }
     }
+
+    static final class Customer {
+        final List<Purchase> purchases = new ArrayList<>();
+        long spendLimit;
+    }
+
+    record Purchase(Customer customer, long cents) {
+        Purchase {
+            if (cents > customer.spendLimit) {
+                throw new IllegalArgumentException("above the limit");
+            }
+        }
+    }
+
+    static class ConstructorReadsItsParent implements Scene {
+        final Customer customer = new Customer();
+
+        @Override
+        public void fill() {
+            customer.spendLimit = 9;
+            customer.purchases.add(new Purchase(customer, 5));
+        }
+
+        @Override
+        public Object go() {
+            return customer.purchases.getFirst().cents;
+        }
+    }
+
+    static final class Member {
+        Club club;
+        Set<Member> friends = Set.of();
+        User who;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Member member && who.equals(member.who);
+        }
+
+        @Override
+        public int hashCode() {
+            return who.hashCode();
+        }
+    }
+
+    record Club(Set<Member> members) {
+        Club {
+            members = Set.copyOf(members);
+        }
+    }
+
+    static class CyclesThroughImmutableSets implements Scene {
+        Member ann;
+        Member bob;
+
+        @Override
+        public void fill() {
+            ann = new Member();
+            ann.who = new User("1", "a");
+            bob = new Member();
+            bob.who = new User("2", "b");
+            ann.friends = Set.of(bob);
+            bob.friends = Set.of(ann);
+            ann.club = new Club(Set.of(ann, bob));
+        }
+
+        @Override
+        public Object go() {
+            return bob.friends.contains(ann) + " " + ann.club.members.contains(ann) + ann.club.members.size();
+        }
+    }
+
+    static final class Tags {
+        final Set<String> all = new TreeSet<>(Comparator.comparing(String::length));
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Tags tags && all.equals(tags.all);
+        }
+
+        @Override
+        public int hashCode() {
+            return all.hashCode();
+        }
+    }
+
+    static class KeyWithComparator implements Scene {
+        final Map<Tags, Long> m = new HashMap<>();
+        Tags tags;
+
+        @Override
+        public void fill() {
+            tags = new Tags();
+            tags.all.add("a");
+            m.put(tags, 1L);
+        }
+
+        @Override
+        public Object go() {
+            return m.get(tags);
+        }
+    }
+
+    static class RankedBySortedField implements Scene {
+        final Map<String, Integer> scores = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        final Set<String> ranking = new TreeSet<>(Comparator.comparing(scores::get));
+
+        @Override
+        public void fill() {
+            scores.putAll(Map.of("a", 2, "b", 1));
+            ranking.addAll(List.of("a", "b"));
+        }
+
+        @Override
+        public Object go() {
+            return ranking;
+        }
+    }
+
+    static final class Side {
+        final Set<Long> prices;
+
+        Side() {
+            this(1);
+        }
+
+        Side(long sign) {
+            prices = new TreeSet<>(Comparator.comparingLong(price -> sign * price));
+        }
+    }
+
+    static class OrderByAnotherConstructor implements Scene {
+        Side bids;
+
+        @Override
+        public void fill() {
+            bids = new Side(-1);
+        }
+
+        @Override
+        public Object go() {
+            return bids.prices;
+        }
+    }
+
+    static final class Recent {
+        final Map<String, Long> m;
+
+        Recent() {
+            this(2);
+        }
+
+        Recent(int limit) {
+            m = new LinkedHashMap<>() {
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+                    return size() > limit;
+                }
+            };
+        }
+    }
+
+    static class LimitByAnotherConstructor implements Scene {
+        Recent recent;
+
+        @Override
+        public void fill() {
+            recent = new Recent(100);
+        }
+
+        @Override
+        public Object go() {
+            return recent.m;
+        }
+    }
+
+    static final class Named {
+        final Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+
+        Named() {}
+
+        Named(String alias) {
+            aliases.add(alias);
+        }
+    }
+
+    static class ConvenientConstructor implements Scene {
+        Named named;
+
+        @Override
+        public void fill() {
+            named = new Named("Ann");
+        }
+
+        @Override
+        public Object go() {
+            return named.aliases.contains("ann");
+        }
+    }
+
+    static class LenientImmutables implements Scene {
+        List<String> none = Collections.emptyList();
+        Map<String, String> empty = Collections.emptyMap();
+        List<String> streamed = Stream.of("a").toList();
+
+        @Override
+        public void fill() {}
+
+        @Override
+        public Object go() {
+            return none.remove("a") + empty.get(null) + streamed.contains(null);
+        }
+    }
+
+    static class IndexBeforeItsRoot implements Scene {
+        final Map<String, Folder> byName = new TreeMap<>();
+        final Folder root = new Folder();
+        Folder current = root;
+        final List<String> log = new ArrayList<>();
+        List<String> alias = log;
+
+        @Override
+        public void fill() {
+            byName.put("a", root.add("a"));
+        }
+
+        @Override
+        public Object go() {
+            byName.get("a").parent.add("b");
+            current.add("c");
+            alias.add("x");
+            return root.children.size() + " " + log;
+        }
+    }
+
+    record Route(List<Person> hops) {}
+
+    static class KeysThatDifferDeepInside implements Scene {
+        final Map<Route, Long> m = new HashMap<>();
+
+        @Override
+        public void fill() {
+            for (String name : List.of("a", "b")) {
+                Person person = new Person();
+                person.name = name;
+                m.put(new Route(List.of(person)), 1L);
+            }
+        }
+
+        @Override
+        public Object go() {
+            return m.size();
+        }
+    }
 }

@@ -27,6 +27,8 @@ class StateShapesTest {
             Map.entry("KeySetView", "KeySetView.keys: a restore can't refill"),
             Map.entry("FinalNumber", "FinalNumber.limit: a restore can't set a final long"),
             Map.entry("SharedStore", "SharedStore.m: all objects of SharedStore share it"),
+            Map.entry("OrderByAnotherConstructor", "Side.prices: a restore calls the constructor without parameters"),
+            Map.entry("LimitByAnotherConstructor", "Recent.m: a restore calls the constructor without parameters"),
             Map.entry("EndlessGenerics", "Nest<List<"));
 
     /** What only a value shows. */

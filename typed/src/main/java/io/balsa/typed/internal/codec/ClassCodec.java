@@ -1,13 +1,12 @@
 package io.balsa.typed.internal.codec;
 
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import tools.jackson.core.JsonParser;
 
 /**
  * A class whose fields change. It never assigns a final field, but refills the object that the constructor has put
@@ -16,6 +15,7 @@ import tools.jackson.core.JsonParser;
 public final class ClassCodec extends MutableCodec {
     private final Class<?> type;
     private final Supplier<?> factory;
+    private final boolean hasOtherConstructors;
 
     /** What the constructor makes. Nothing changes it. */
     private final Object initial;
@@ -23,10 +23,15 @@ public final class ClassCodec extends MutableCodec {
     /** Set once, after the codec exists, since a class may contain itself. */
     private MemberList members;
 
-    ClassCodec(String name, Class<?> type, Supplier<?> factory) {
+    /** The size of a new object in a snapshot. Set at the end of the walk. */
+    private int initialBytes;
+
+    /** @param hasOtherConstructors whether the application may make its objects in another way than the factory */
+    ClassCodec(String name, Class<?> type, Supplier<?> factory, boolean hasOtherConstructors) {
         super(name);
         this.type = type;
         this.factory = factory;
+        this.hasOtherConstructors = hasOtherConstructors;
         this.initial = factory.get();
     }
 
@@ -61,7 +66,7 @@ public final class ClassCodec extends MutableCodec {
 
     /** Checks an object as the constructor makes it, which shows the classes behind the interfaces of its fields. */
     void requireInitialFits() {
-        Cbor.bytes(to -> write(factory.get(), ValueWriter.ofSnapshot(to, _ -> true)));
+        initialBytes = Cbor.bytes(to -> write(factory.get(), ValueWriter.ofSnapshot(to, _ -> true))).length;
     }
 
     @Override
@@ -69,13 +74,40 @@ public final class ClassCodec extends MutableCodec {
         if (value.getClass() != type) {
             throw new UnfitValueException("it holds a subclass of " + name());
         }
-        if (out.skipsObject()) {
-            out.to.writeNull();
+        // The owner's constructor may have called another constructor of this class.
+        Object made = ofConstructor == null ? initial : ofConstructor;
+        if (out.isSnapshot()) {
+            writeByPosition(out.orderOf(members), value, made, out);
         } else {
-            // The owner's constructor may have called another constructor of this class.
-            Object made = ofConstructor == null ? initial : ofConstructor;
-            members.write(out, _ -> false, member -> write(member, value, made, out));
+            out.writeObject(() ->
+                    members.write(out, member -> isOmitted(member, value), member -> write(member, value, made, out)));
         }
+    }
+
+    /** As with a record, an empty value does not count as a use of its field. */
+    private boolean isOmitted(StoredMember member, Object owner) {
+        Codec codec = member.codec();
+        return member.isRetired()
+                || (codec.isAbsent(member.in(owner)) && (!member.isFinal() || codec.isAbsent(member.in(initial))));
+    }
+
+    private void writeByPosition(List<StoredMember> order, Object owner, Object made, ValueWriter out) {
+        Consumer<StoredMember> announce = member -> {
+            Object held = member.in(owner);
+            if (held == null || member.in(made) == null || !((MutableCodec) member.codec()).isMutable(held)) {
+                return;
+            }
+            out.await(held, owner, member, member.in(made));
+            if (hasOtherConstructors && member.codec() instanceof CollectionCodec) {
+                CollectionChecks.requireSameSetup(held, member.in(made));
+            }
+        };
+        for (StoredMember member : order) {
+            if (member.isFinal()) {
+                MemberList.run(announce, member);
+            }
+        }
+        MemberList.writeByPosition(order, out, member -> write(member, owner, made, out));
     }
 
     private static void write(StoredMember member, Object owner, Object made, ValueWriter out) {
@@ -88,9 +120,16 @@ public final class ClassCodec extends MutableCodec {
 
     @Override
     Object getContent(Object target, ValueReader in) {
+        in.charge(target == null ? initialBytes : 0);
         Object owner = target == null ? factory.get() : target;
+        if (!in.isSnapshot()) {
+            // What a message omits must not depend on the constructor of the build that reads it.
+            members.all().stream()
+                    .filter(member -> !member.isFinal())
+                    .forEach(member -> member.set(owner, member.codec().absent()));
+        }
         int id = in.begin(owner);
-        members.read(in, member -> read(member, owner, in));
+        in.readOwner(owner, members, () -> members.read(in, member -> read(member, owner, in)));
         return in.end(id, owner);
     }
 
@@ -108,64 +147,73 @@ public final class ClassCodec extends MutableCodec {
         readFinal(target, in);
     }
 
-    /** What the constructor gives the fields that a schema adds, by their lines. */
+    /** What the constructor gives the fields that a schema adds, under the name of this class. Empty if it adds none. */
     public Map<String, byte[]> initialValues(Predicate<SchemaLine> before, Predicate<SchemaLine> after) {
-        Map<String, byte[]> values = new HashMap<>();
-        Object fresh = factory.get();
-        for (StoredMember member : members.all()) {
-            if (after.test(member.line()) && !before.test(member.line())) {
-                values.put(member.line().text(), bytesOf(member, fresh, after));
-            }
-        }
-        return values;
+        List<StoredMember> added = only(member -> after.test(member.line()) && !before.test(member.line()));
+        return added.isEmpty() ? Map.of() : Map.of(name(), bytesOf(added, factory.get(), after));
     }
 
-    /** One field as a snapshot in which its owner has the first ID. */
-    private static byte[] bytesOf(StoredMember member, Object owner, Predicate<SchemaLine> schema) {
-        return Cbor.bytes(to -> {
+    private List<StoredMember> only(Predicate<StoredMember> test) {
+        return members.all().stream().filter(test).toList();
+    }
+
+    /** Some fields as a snapshot in which their owner has the first ID. */
+    private byte[] bytesOf(List<StoredMember> fields, Object owner, Predicate<SchemaLine> schema) {
+        return MessageStreams.write(to -> {
             ValueWriter out = ValueWriter.ofSnapshot(to, schema);
             out.number(owner, true);
-            write(member, owner, owner, out);
+            writeByPosition(fields, owner, owner, out);
+        });
+    }
+
+    private void assign(List<StoredMember> fields, Object owner, byte[] bytes, Predicate<SchemaLine> schema) {
+        MessageStreams.read(bytes, from -> {
+            ValueReader in = ValueReader.ofSnapshot(from, schema);
+            in.begin(owner);
+            in.next();
+            in.readOwner(
+                    owner, members, () -> MemberList.readByPosition(fields, in, member -> read(member, owner, in)));
+            in.finish();
+            return owner;
         });
     }
 
     @Override
     Object convert(Object value, Conversion conversion) {
-        for (StoredMember member : members.all()) {
-            if (!conversion.changes(member.line())) {
-                if (conversion.after.test(member.line())) {
+        conversion.inPlace(() -> {
+            for (StoredMember member : members.all()) {
+                if (conversion.before.test(member.line()) && conversion.after.test(member.line())) {
                     Object converted = conversion.apply(member.in(value), member.codec());
                     if (!conversion.isTrial && !member.isFinal()) {
                         member.set(value, converted);
                     }
                 }
-            } else if (!conversion.isTrial) {
-                reset(member, value, conversion);
             }
-        }
+            if (!conversion.isTrial) {
+                reset(value, conversion);
+            }
+        });
         return value;
     }
 
-    private void reset(StoredMember member, Object owner, Conversion conversion) {
-        boolean isAdded = conversion.adds(member.line());
-        if (isAdded && !conversion.overwritten.contains(member.path()) && wasWritten(member, owner)) {
-            conversion.overwritten.add(member.path());
+    private void reset(Object owner, Conversion conversion) {
+        List<StoredMember> dropped = only(member -> conversion.drops(member.line()));
+        if (!dropped.isEmpty()) {
+            assign(dropped, owner, bytesOf(dropped, factory.get(), _ -> true), _ -> true);
         }
-        Predicate<SchemaLine> schema = isAdded ? conversion.ofInitialValues : _ -> true;
-        byte[] bytes =
-                isAdded ? conversion.initialValues.get(member.line().text()) : bytesOf(member, factory.get(), schema);
-        try (JsonParser from = Cbor.parser(bytes)) {
-            ValueReader in = ValueReader.ofSnapshot(from, schema);
-            in.end(in.begin(owner), owner);
-            in.next();
-            read(member, owner, in);
-            in.finish();
+        List<StoredMember> added = only(member -> conversion.adds(member.line()));
+        if (!added.isEmpty()) {
+            added.stream()
+                    .filter(member -> !conversion.overwritten.contains(member.path()) && wasWritten(member, owner))
+                    .forEach(member -> conversion.overwritten.add(member.path()));
+            assign(added, owner, conversion.initialValues.get(name()), conversion.ofInitialValues);
         }
     }
 
     private boolean wasWritten(StoredMember member, Object owner) {
         try {
-            return !Arrays.equals(bytesOf(member, owner, _ -> true), bytesOf(member, factory.get(), _ -> true));
+            return !Arrays.equals(
+                    bytesOf(List.of(member), owner, _ -> true), bytesOf(List.of(member), factory.get(), _ -> true));
         } catch (UnfitValueException _) {
             // The initial value fits, as the start has checked.
             return true;

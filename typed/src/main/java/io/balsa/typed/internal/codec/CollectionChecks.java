@@ -1,6 +1,8 @@
 package io.balsa.typed.internal.codec;
 
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +17,7 @@ final class CollectionChecks {
 
     /** For an object that a restore creates. */
     static CollectionKind ofCreated(Object value) {
-        CollectionKind kind = CollectionKind.ofClass(value.getClass());
+        CollectionKind kind = CollectionKind.of(value);
         if (kind == null) {
             throw new UnfitValueException("it holds a " + value.getClass().getName()
                     + ", which is a view or an unknown collection; store a copy, such as an ArrayList or a TreeMap");
@@ -52,6 +54,35 @@ final class CollectionChecks {
         return kind;
     }
 
+    /** For a final field of a class with several constructors, each of which may set its collection up differently. */
+    static void requireSameSetup(Object value, Object initial) {
+        boolean isSame = value.getClass() == initial.getClass()
+                && Objects.equals(comparatorOf(value), comparatorOf(initial))
+                && (TypeWalk.isOfJdk(value.getClass()) || !hasCapturedVariables(value.getClass()))
+                && !(value instanceof LinkedHashMap<?, ?> map
+                        && isInAccessOrder(map) != isInAccessOrder((LinkedHashMap<?, ?>) initial));
+        if (!isSame) {
+            throw new UnfitValueException(
+                    "a restore calls the constructor without parameters, which may give it another order or limit;"
+                            + " use a comparator that is a constant, and keep a limit in a field");
+        }
+    }
+
+    private static boolean hasCapturedVariables(Class<?> type) {
+        return Arrays.stream(type.getDeclaredFields())
+                .anyMatch(field -> field.isSynthetic()
+                        && field.getType() != type.getEnclosingClass()
+                        && !Modifier.isStatic(field.getModifiers()));
+    }
+
+    /** Whether the order of a collection may depend on other fields. */
+    static boolean hasOwnComparator(Object value) {
+        Comparator<?> comparator = comparatorOf(value);
+        return comparator != null
+                && !comparator.equals(String.CASE_INSENSITIVE_ORDER)
+                && !comparator.equals(Collections.reverseOrder());
+    }
+
     /** Null for the natural order, or none. */
     static Comparator<?> comparatorOf(Object value) {
         Comparator<?> comparator =
@@ -72,8 +103,12 @@ final class CollectionChecks {
     @SuppressWarnings({"unchecked", "NonApiType"})
     private static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
         var map = (LinkedHashMap<Object, Object>) (given.size() < 2 ? given.clone() : given);
-        while (map.size() < 2) {
+        // A subclass may evict what is added.
+        for (int i = 0; i < 2 && map.size() < 2; i++) {
             map.put(new Object(), null);
+        }
+        if (map.size() < 2) {
+            return false;
         }
         Map.Entry<Object, Object> first = map.firstEntry();
         Object value = map.get(first.getKey());

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,6 +30,8 @@ import tools.jackson.core.JsonToken;
 @SuppressWarnings("unchecked") // The walk has made the codecs of the keys and values from the type arguments.
 final class CollectionCodec extends MutableCodec {
     private static final Set<Class<?>> NATURALLY_SORTED = Set.of(String.class, Long.class, Integer.class, UUID.class);
+
+    private static final int MAX_EQUAL_HASHES = 500;
 
     /** A key with its value, or an element. */
     private record Item(Object key, Object value) {}
@@ -145,8 +149,8 @@ final class CollectionCodec extends MutableCodec {
     }
 
     /**
-     * Reads the items. A comparator or an eviction may depend on fields that come later, and a key within a cycle may
-     * lack the fields of its hash code. Such items are added last.
+     * Reads the items. A comparator or an eviction may depend on other fields of the owner, so such items wait for those.
+     * A key within a cycle may be unfinished when it is added, so its collection is filled again at the end.
      *
      * @param kind null for a class of the application
      */
@@ -155,35 +159,56 @@ final class CollectionCodec extends MutableCodec {
         int id = in.begin(isImmutable ? null : target);
         // Adding one element copies such a list, and a fixed one can't be cleared.
         boolean isAtOnce = kind == CollectionKind.COPY_ON_WRITE_LIST || kind == CollectionKind.ARRAY_AS_LIST;
-        boolean isDeferred = kind == null || CollectionChecks.comparatorOf(target) != null;
+        boolean waitsForOwner = kind == null || CollectionChecks.hasOwnComparator(target);
+        boolean isKeyed = isKeyed(target);
+        boolean hasCycle = false;
         if (!isAtOnce) {
             clear(target);
         }
-        List<Item> waiting = new ArrayList<>();
+        Map<Integer, Integer> keysByHash =
+                in.isUntrusted() && isKeyed && !NATURALLY_SORTED.contains(keyType) ? new HashMap<>() : null;
+        List<Item> kept = new ArrayList<>();
         int count = 0;
         for (; in.nextElement(); count++) {
             long cycles = in.cycles();
             Object key = keys.read(in);
-            isDeferred |= in.cycles() != cycles && isKeyed(target) && !isImmutable;
+            if (isKeyed && !isImmutable && !hasCycle && in.cycles() != cycles) {
+                hasCycle = true;
+                itemsOf(target).forEach(kept::add);
+            }
+            // A hash table compares such keys one by one.
+            if (keysByHash != null && keysByHash.merge(Objects.hashCode(key), 1, Integer::sum) > MAX_EQUAL_HASHES) {
+                throw new UnfitValueException("more than " + MAX_EQUAL_HASHES + " of its keys have the same hash code");
+            }
             Object value = values == null ? null : values.readNext(in);
-            if (isDeferred || isAtOnce) {
-                waiting.add(new Item(key, value));
+            if (waitsForOwner || isAtOnce || hasCycle) {
+                kept.add(new Item(key, value));
             } else {
                 add(target, key, value);
             }
         }
         int expected = count;
-        if (isAtOnce) {
-            replaceContent(target, waiting);
-        } else if (isDeferred) {
-            in.defer(() -> {
-                waiting.forEach(item -> add(target, item.key(), item.value()));
-                requireSize(target, expected, in);
-            });
+        Runnable refill = () -> requireSize(replaceContent(target, kept), expected, in);
+        if (hasCycle) {
+            fillForNow(target, kept);
+            in.afterAll(refill);
+        } else if (waitsForOwner) {
+            in.afterOwner(refill);
+        } else if (isAtOnce) {
+            refill.run();
         } else {
             requireSize(target, expected, in);
         }
         return in.end(id, isImmutable ? kind.complete(target) : target);
+    }
+
+    /** The constructor of a record may look at the collection, or copy it, before the end of the snapshot. */
+    private void fillForNow(Object target, List<Item> items) {
+        try {
+            replaceContent(target, items);
+        } catch (RuntimeException _) {
+            // The keys or the comparator need a field that is still missing.
+        }
     }
 
     private void requireSize(Object target, int expected, ValueReader in) {
@@ -195,7 +220,7 @@ final class CollectionCodec extends MutableCodec {
 
     @Override
     Object convert(Object value, Conversion conversion) {
-        CollectionKind kind = CollectionKind.ofClass(value.getClass());
+        CollectionKind kind = CollectionKind.of(value);
         boolean isImmutable = kind != null && kind.isImmutable();
         if (!conversion.affects(keys) && !isImmutable) {
             Map<Object, Object> map = (Map<Object, Object>) value;

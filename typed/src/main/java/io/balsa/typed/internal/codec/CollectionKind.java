@@ -3,7 +3,6 @@ package io.balsa.typed.internal.codec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -14,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -57,16 +57,24 @@ enum CollectionKind {
     ARRAY_AS_LIST(21, Arrays.asList().getClass()),
     IMMUTABLE_LIST(22, List.class),
     IMMUTABLE_SET(23, Set.class),
-    IMMUTABLE_MAP(24, Map.class);
+    IMMUTABLE_MAP(24, Map.class),
+    // These differ from the three above in how they treat null, and calls that would change nothing.
+    STREAM_LIST(25, List.class),
+    COLLECTIONS_LIST(26, List.class),
+    COLLECTIONS_SET(27, Set.class),
+    COLLECTIONS_MAP(28, Map.class);
 
     private static final List<CollectionKind> ALL = List.of(values());
     private static final Map<Class<?>, CollectionKind> BY_CLASS = new HashMap<>();
 
     static {
         ALL.forEach(kind -> BY_CLASS.put(kind.type, kind));
-        IMMUTABLE_LIST.covers(List.of(), List.of(1), Collections.emptyList(), Collections.singletonList(1));
-        IMMUTABLE_SET.covers(Set.of(), Set.of(1), Collections.emptySet(), Collections.singleton(1));
-        IMMUTABLE_MAP.covers(Map.of(), Map.of(1, 1), Collections.emptyMap(), Collections.singletonMap(1, 1));
+        IMMUTABLE_LIST.covers(List.of(), List.of(1));
+        IMMUTABLE_SET.covers(Set.of(), Set.of(1));
+        IMMUTABLE_MAP.covers(Map.of(), Map.of(1, 1));
+        COLLECTIONS_LIST.covers(Collections.emptyList(), Collections.singletonList(1));
+        COLLECTIONS_SET.covers(Collections.emptySet(), Collections.singleton(1));
+        COLLECTIONS_MAP.covers(Collections.emptyMap(), Collections.singletonMap(1, 1));
     }
 
     /** Its number in snapshots, which is its position counted from 1. It never changes. */
@@ -90,6 +98,17 @@ enum CollectionKind {
         return EnumSet.class.isAssignableFrom(type) ? ENUM_SET : BY_CLASS.get(type);
     }
 
+    /** Like {@link #ofClass}. The lists of {@code List.of} and {@code Stream.toList} have one class. */
+    @SuppressWarnings("ReferenceEquality") // List.copyOf returns its argument if that rejects null.
+    static CollectionKind of(Object value) {
+        CollectionKind kind = ofClass(value.getClass());
+        return kind == IMMUTABLE_LIST
+                        && value instanceof List<?> list
+                        && (list.stream().anyMatch(Objects::isNull) || List.copyOf(list) != list)
+                ? STREAM_LIST
+                : kind;
+    }
+
     static CollectionKind ofCode(int code) {
         return ALL.get(code - 1);
     }
@@ -100,7 +119,7 @@ enum CollectionKind {
     }
 
     boolean isImmutable() {
-        return this == IMMUTABLE_LIST || this == IMMUTABLE_SET || this == IMMUTABLE_MAP;
+        return type.isInterface();
     }
 
     /** Whether equal collections may iterate in different orders. */
@@ -116,7 +135,7 @@ enum CollectionKind {
     @SuppressWarnings({"unchecked", "rawtypes", "JdkObsolete"}) // The application has chosen these classes.
     Object create(Class keyType) {
         return switch (this) {
-            case ARRAY_LIST, ARRAY_AS_LIST, IMMUTABLE_LIST -> new ArrayList<>();
+            case ARRAY_LIST, ARRAY_AS_LIST, IMMUTABLE_LIST, STREAM_LIST, COLLECTIONS_LIST -> new ArrayList<>();
             case LINKED_HASH_SET -> new LinkedHashSet<>();
             case LINKED_HASH_MAP -> new LinkedHashMap<>();
             case TREE_SET -> new TreeSet<>();
@@ -133,30 +152,34 @@ enum CollectionKind {
             case COPY_ON_WRITE_LIST -> new CopyOnWriteArrayList<>();
             case VECTOR -> new Vector<>();
             case STACK -> new Stack<>();
-            case HASH_SET, IMMUTABLE_SET -> new HashSet<>();
-            case HASH_MAP, IMMUTABLE_MAP -> new HashMap<>();
+            case HASH_SET, IMMUTABLE_SET, COLLECTIONS_SET -> new HashSet<>();
+            case HASH_MAP, IMMUTABLE_MAP, COLLECTIONS_MAP -> new HashMap<>();
             case CONCURRENT_HASH_MAP -> new ConcurrentHashMap<>();
         };
     }
 
-    /** Turns what {@link #create} has returned into this kind. The copies accept null, as some of the originals do. */
+    /** Turns what {@link #create} has returned into this kind. */
     Object complete(Object filled) {
-        if (this == IMMUTABLE_LIST) {
-            List<?> list = (List<?>) filled;
-            return list.contains(null) ? list.stream().toList() : List.copyOf(list);
-        }
-        if (this == IMMUTABLE_SET) {
-            Collection<?> set = (Collection<?>) filled;
-            return set.contains(null) ? Collections.singleton(null) : Set.copyOf(set);
-        }
-        if (this == IMMUTABLE_MAP) {
-            Map<?, ?> map = (Map<?, ?>) filled;
-            if (map.size() != 1) {
-                return Map.copyOf(map);
-            }
-            Map.Entry<?, ?> only = map.entrySet().iterator().next();
-            return Collections.singletonMap(only.getKey(), only.getValue());
-        }
-        return filled;
+        return switch (filled) {
+            case List<?> list when this == IMMUTABLE_LIST -> List.copyOf(list);
+            case List<?> list when this == STREAM_LIST -> list.stream().toList();
+            case List<?> list
+            when this == COLLECTIONS_LIST ->
+                list.isEmpty() ? Collections.emptyList() : Collections.singletonList(list.getFirst());
+            case Set<?> set when this == IMMUTABLE_SET -> Set.copyOf(set);
+            case Set<?> set
+            when this == COLLECTIONS_SET ->
+                set.isEmpty()
+                        ? Collections.emptySet()
+                        : Collections.singleton(set.iterator().next());
+            case Map<?, ?> map when this == IMMUTABLE_MAP -> Map.copyOf(map);
+            case Map<?, ?> map
+            when this == COLLECTIONS_MAP ->
+                map.entrySet().stream()
+                        .<Object>map(only -> Collections.singletonMap(only.getKey(), only.getValue()))
+                        .findFirst()
+                        .orElse(Collections.emptyMap());
+            default -> filled;
+        };
     }
 }

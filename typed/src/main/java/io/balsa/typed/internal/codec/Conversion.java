@@ -1,9 +1,11 @@
 package io.balsa.typed.internal.codec;
 
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,13 +16,16 @@ import java.util.function.Predicate;
  * that are added or dropped get their initial values, so that all copies agree, whenever each got the new build.
  */
 public final class Conversion {
+    /** Objects below this many others wait in a queue, so that a long chain of them needs no stack. */
+    private static final int MAX_NESTED_OBJECTS = 4;
+
     final Predicate<SchemaLine> before;
     final Predicate<SchemaLine> after;
 
     /** Whether nothing may change. A trial throws whatever the conversion would. */
     final boolean isTrial;
 
-    /** By the line of an added field; see {@link ClassCodec#initialValues}. */
+    /** By the name of a class with added fields; see {@link ClassCodec#initialValues}. */
     final Map<String, byte[]> initialValues;
 
     /** The schema in which those values were written. */
@@ -34,6 +39,10 @@ public final class Conversion {
 
     private final Map<Codec, Boolean> affected = new HashMap<>();
     private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int nestedObjects;
+
+    /** Counted from the nearest object of a class, so that it does not depend on the order of the walk. */
     private int depth;
 
     private Conversion(
@@ -52,11 +61,11 @@ public final class Conversion {
     /**
      * Checks that a state can be converted.
      *
-     * @throws NotInSchemaException if the state still needs a line that is dropped
+     * @throws NotInSchemaException if the state still needs a line that is dropped, or is too deep
      * @throws RuntimeException if a constructor or a comparator of the application rejects a converted value
      */
     public static void rehearse(Object state, Codec codec, Predicate<SchemaLine> before, Predicate<SchemaLine> after) {
-        new Conversion(before, after, true, after, Map.of()).apply(state, codec);
+        new Conversion(before, after, true, after, Map.of()).applyToAll(state, codec);
     }
 
     /** Converts a state that has passed {@link #rehearse}, and returns the added members that had other values. */
@@ -68,11 +77,32 @@ public final class Conversion {
             Predicate<SchemaLine> ofInitialValues,
             Map<String, byte[]> initialValues) {
         Conversion conversion = new Conversion(before, after, false, ofInitialValues, initialValues);
-        conversion.apply(state, codec);
+        conversion.applyToAll(state, codec);
         return conversion.overwritten;
     }
 
-    boolean changes(SchemaLine line) {
+    private void applyToAll(Object state, Codec codec) {
+        apply(state, codec);
+        while (!waiting.isEmpty()) {
+            inPlace(waiting.remove());
+        }
+    }
+
+    /** Converts the fields of an object of a class. That happens at once if possible, since it may be a key. */
+    void inPlace(Runnable fields) {
+        if (nestedObjects == MAX_NESTED_OBJECTS) {
+            waiting.add(fields);
+            return;
+        }
+        int outerDepth = depth;
+        depth = 0;
+        nestedObjects++;
+        fields.run();
+        nestedObjects--;
+        depth = outerDepth;
+    }
+
+    private boolean changes(SchemaLine line) {
         return before.test(line) != after.test(line);
     }
 
@@ -91,7 +121,7 @@ public final class Conversion {
     /** Returns the converted value, which is the same object unless it is immutable and has changed. */
     Object apply(Object value, Codec codec) {
         if (value != null && depth == Cbor.MAX_DEPTH) {
-            throw ValueWriter.tooDeep(Cbor.MAX_DEPTH);
+            throw new NotInSchemaException("values that are nested more than " + Cbor.MAX_DEPTH + " levels deep");
         }
         depth++;
         Object converted = applyAtSameDepth(value, codec);

@@ -42,40 +42,58 @@ final class MemberList {
         return components;
     }
 
+    StoredMember named(String tag) {
+        return byTag.get(tag);
+    }
+
+    /**
+     * The members that a snapshot has, in its order. Those that can lead to an object of a class come last. So within a
+     * cycle, the constructors and hash codes that meet an unfinished object find its plain values.
+     */
+    List<StoredMember> orderIn(Predicate<SchemaLine> schema) {
+        Predicate<Codec.Component> isStored = it -> it.line() == null || schema.test(it.line());
+        return all.stream()
+                .filter(member -> schema.test(member.line()))
+                .sorted(Comparator.comparing(member -> Codec.closureOf(List.of(member.component()), isStored).stream()
+                        .anyMatch(it -> it.codec() instanceof ClassCodec)))
+                .toList();
+    }
+
     /** @param isOmitted whether a message leaves a member out */
     void write(ValueWriter out, Predicate<StoredMember> isOmitted, Consumer<StoredMember> writeValue) {
         if (out.isSnapshot()) {
-            out.to.writeStartArray();
-        } else {
-            out.to.writeStartObject();
+            writeByPosition(out.orderOf(this), out, writeValue);
+            return;
         }
+        out.to.writeStartObject();
         for (StoredMember member : all) {
-            if (!out.schema.test(member.line()) || (!out.isSnapshot() && isOmitted.test(member))) {
-                continue;
-            }
-            if (!out.isSnapshot()) {
+            if (out.schema.test(member.line()) && !isOmitted.test(member)) {
                 out.to.writeName(member.tag());
+                run(writeValue, member);
             }
-            run(writeValue, member);
         }
-        if (out.isSnapshot()) {
-            out.to.writeEndArray();
-        } else {
-            out.to.writeEndObject();
+        out.to.writeEndObject();
+    }
+
+    static void writeByPosition(List<StoredMember> order, ValueWriter out, Consumer<StoredMember> writeValue) {
+        out.to.writeStartArray();
+        order.forEach(member -> run(writeValue, member));
+        out.to.writeEndArray();
+    }
+
+    static void readByPosition(List<StoredMember> order, ValueReader in, Consumer<StoredMember> readValue) {
+        in.at(JsonToken.START_ARRAY);
+        for (StoredMember member : order) {
+            in.next();
+            run(readValue, member);
         }
+        in.next(JsonToken.END_ARRAY);
     }
 
     /** @param readValue is called at the first token of a member's value */
     void read(ValueReader in, Consumer<StoredMember> readValue) {
         if (in.isSnapshot()) {
-            in.at(JsonToken.START_ARRAY);
-            for (StoredMember member : all) {
-                if (in.schema.test(member.line())) {
-                    in.next();
-                    run(readValue, member);
-                }
-            }
-            in.next(JsonToken.END_ARRAY);
+            readByPosition(in.orderOf(this), in, readValue);
             return;
         }
         in.at(JsonToken.START_OBJECT);
@@ -93,7 +111,7 @@ final class MemberList {
         }
     }
 
-    private static void run(Consumer<StoredMember> action, StoredMember member) {
+    static void run(Consumer<StoredMember> action, StoredMember member) {
         try {
             action.accept(member);
         } catch (UnfitValueException unfit) {

@@ -47,7 +47,7 @@ public final class TypeWalk {
             throw new UnfitValueException(
                     "a state must be a named class of your own, whose fields hold the data, and not " + type.getName());
         }
-        return ofClass(TypeUse.of(type), factory);
+        return ofClass(TypeUse.of(type), factory, false);
     }
 
     /** Checks the objects that the constructors make. Call it once all codecs exist. */
@@ -102,7 +102,10 @@ public final class TypeWalk {
                 .orElseThrow(() -> new UnfitValueException(raw.getSimpleName()
                         + " must be a record, or a static class with a constructor without parameters"));
         open(constructor, raw);
-        return ofClass(type, () -> construct(raw.getSimpleName(), constructor, new Object[0]));
+        return ofClass(
+                type,
+                () -> construct(raw.getSimpleName(), constructor, new Object[0]),
+                raw.getDeclaredConstructors().length > 1);
     }
 
     private Codec ofCollection(TypeUse type) {
@@ -158,8 +161,8 @@ public final class TypeWalk {
         return codec;
     }
 
-    private ClassCodec ofClass(TypeUse type, Supplier<?> factory) {
-        ClassCodec codec = new ClassCodec(nameOf(type), type.raw(), factory);
+    private ClassCodec ofClass(TypeUse type, Supplier<?> factory, boolean hasOtherConstructors) {
+        ClassCodec codec = new ClassCodec(nameOf(type), type.raw(), factory, hasOtherConstructors);
         codecs.put(type, codec);
         classes.add(codec);
         List<StoredMember> members = new ArrayList<>();

@@ -2,7 +2,9 @@ package io.balsa.typed.internal.codec;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -12,6 +14,9 @@ import tools.jackson.dataformat.cbor.CBORParser;
 public final class ValueReader {
     /** Leaves a state space to store a command's values below its own levels. */
     private static final int MAX_REQUEST_DEPTH = 400;
+
+    /** The most that constructors may allocate for a client's message, measured in the bytes of a snapshot. */
+    private static final long MAX_CONSTRUCTED_BYTES = 8 << 20;
 
     final JsonParser from;
 
@@ -26,7 +31,17 @@ public final class ValueReader {
     /** The IDs of those whose content is being read; null in a message. */
     private final BitSet unfinished;
 
-    private final List<Runnable> deferred = new ArrayList<>();
+    // Null in a message.
+    private final Map<MemberList, List<StoredMember>> orders;
+    private final Map<Class<?>, MemberList> membersByClass;
+
+    private final List<Runnable> afterOwner = new ArrayList<>();
+    private final List<Runnable> afterAll = new ArrayList<>();
+
+    /** Whether the bytes come from a client. Its limits don't apply to the log, which every build must read. */
+    private boolean isUntrusted;
+
+    private long constructedBytes;
     private final int maxDepth;
     private int depth;
     private long cycles;
@@ -38,12 +53,37 @@ public final class ValueReader {
         this.skipsUnknownMembers = skipsUnknown;
         this.objects = objects;
         this.unfinished = objects == null ? null : new BitSet();
+        this.orders = objects == null ? null : new HashMap<>();
+        this.membersByClass = objects == null ? null : new HashMap<>();
         this.maxDepth = maxDepth;
     }
 
     /** For a command or a query. */
     public static ValueReader ofRequest(JsonParser from, Predicate<SchemaLine> schema) {
         return new ValueReader(from, schema, false, null, MAX_REQUEST_DEPTH);
+    }
+
+    /** Like {@link #ofRequest}, but refuses what would cost far more time or heap than its size suggests. */
+    public static ValueReader ofClient(JsonParser from) {
+        ValueReader in = ofRequest(from, _ -> true);
+        in.isUntrusted = true;
+        return in;
+    }
+
+    boolean isUntrusted() {
+        return isUntrusted;
+    }
+
+    /** Counts an object that is about to be constructed. */
+    void charge(long bytes) {
+        constructedBytes += bytes;
+        if (isUntrusted && constructedBytes > MAX_CONSTRUCTED_BYTES) {
+            throw new UnfitValueException("it has too many objects; send fewer in one call");
+        }
+    }
+
+    List<StoredMember> orderOf(MemberList members) {
+        return orders.computeIfAbsent(members, it -> it.orderIn(schema));
     }
 
     /** For a result, to which a newer build may have added members. */
@@ -132,13 +172,37 @@ public final class ValueReader {
         return value;
     }
 
-    /** Fills a collection only when all other values are there. */
-    void defer(Runnable filling) {
-        deferred.add(filling);
+    /** Reads the members of an object of a class, and then fills the collections that have waited for them. */
+    void readOwner(Object owner, MemberList members, Runnable content) {
+        if (objects != null) {
+            membersByClass.putIfAbsent(owner.getClass(), members);
+        }
+        int first = afterOwner.size();
+        content.run();
+        if (afterOwner.size() > first) {
+            List<Runnable> own = afterOwner.subList(first, afterOwner.size());
+            own.forEach(Runnable::run);
+            own.clear();
+        }
+    }
+
+    /** The object of a final field whose owner is being read. Null if this build assigns that field. */
+    Object finalField(int ownerId, String tag) {
+        Object owner = objects.get(ownerId);
+        StoredMember member = membersByClass.get(owner.getClass()).named(tag);
+        return member.isFinal() ? member.in(owner) : null;
+    }
+
+    void afterOwner(Runnable filling) {
+        afterOwner.add(filling);
+    }
+
+    void afterAll(Runnable filling) {
+        afterAll.add(filling);
     }
 
     /** Completes the values that were read. */
     public void finish() {
-        deferred.forEach(Runnable::run);
+        afterAll.forEach(Runnable::run);
     }
 }

@@ -1,6 +1,8 @@
 package io.balsa.typed.internal.codec;
 
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
@@ -10,6 +12,13 @@ public final class ValueWriter {
     /** Stands for the ID of an object that nothing else may refer to, since a restore replaces it by a copy. */
     private static final Integer UNSHAREABLE = -1;
 
+    /**
+     * A final field whose owner is being written.
+     *
+     * @param initial what the constructor puts there
+     */
+    record FinalField(int ownerId, StoredMember member, Object initial) {}
+
     final JsonGenerator to;
 
     /** The members that are written, and the constants and subtypes that may occur. */
@@ -18,7 +27,17 @@ public final class ValueWriter {
     /** The mutable objects so far; null in a message. */
     private final Map<Object, Integer> ids;
 
+    /** By their objects, until those are written; null in a message. */
+    private final Map<Object, FinalField> awaited;
+
+    /** Null in a message. */
+    private final Map<MemberList, List<StoredMember>> orders;
+
     private final boolean isSortKey;
+
+    /** Whether a sort key is within an object of a class. */
+    private boolean isInObject;
+
     private int nextId;
     private int depth;
 
@@ -26,6 +45,8 @@ public final class ValueWriter {
         this.to = to;
         this.schema = schema;
         this.ids = ids;
+        this.awaited = ids == null ? null : new IdentityHashMap<>();
+        this.orders = ids == null ? null : new HashMap<>();
         this.isSortKey = isSortKey;
     }
 
@@ -42,6 +63,7 @@ public final class ValueWriter {
         return MessageStreams.write(bytes -> {
             ValueWriter out = new ValueWriter(bytes, schema, null, true);
             out.depth = isSortKey ? depth : 0;
+            out.isInObject = isInObject;
             codec.write(key, out);
         });
     }
@@ -50,9 +72,32 @@ public final class ValueWriter {
         return ids != null;
     }
 
-    /** Whether an object of a class is left out. A sort key has only those near its top, as others may form cycles. */
-    boolean skipsObject() {
-        return isSortKey && depth > 2;
+    List<StoredMember> orderOf(MemberList members) {
+        return orders.computeIfAbsent(members, it -> it.orderIn(schema));
+    }
+
+    /** Writes an object of a class. A sort key leaves out the objects within one, since they may form cycles. */
+    void writeObject(Runnable content) {
+        if (isInObject) {
+            to.writeNull();
+            return;
+        }
+        isInObject = isSortKey;
+        content.run();
+        isInObject = false;
+    }
+
+    /** Notes the object of a final field, which an earlier member of its owner may lead to. */
+    void await(Object held, Object owner, StoredMember member, Object initial) {
+        if (hasWritten(held) || awaited.put(held, new FinalField(ids.get(owner), member, initial)) != null) {
+            throw new UnfitValueException(
+                    "a field of another object, or another final one, holds its object too; remove 'final'");
+        }
+    }
+
+    /** The final field that holds an object which is about to be written, or null. */
+    FinalField takeAwaited(Object held) {
+        return awaited == null || awaited.isEmpty() ? null : awaited.remove(held);
     }
 
     void enter() {

@@ -26,6 +26,8 @@ public final class TypedLayer<S> implements StateLayer {
     /** Null until the member runs. */
     private volatile SchemaAdopter adopter;
 
+    private volatile String memberName = "this member";
+
     public TypedLayer(BuildSchema<S> build) {
         this.build = build;
     }
@@ -55,6 +57,7 @@ public final class TypedLayer<S> implements StateLayer {
     @Override
     public void begin(LayerMember member) {
         SchemaAdopter started = new SchemaAdopter(build, member, () -> progress);
+        memberName = member.name();
         adopter = started;
         started.start();
     }
@@ -63,11 +66,11 @@ public final class TypedLayer<S> implements StateLayer {
     @Override
     public void validate(byte[] command) {
         try {
-            build.format().decodeCommand(command, _ -> true);
+            build.format().validateCommand(command);
         } catch (NotInSchemaException unknown) {
             throw new StateLayerException(
-                    unknown.getMessage() + " is not in the schema of this member's build. If it is new, it must wait"
-                            + " until all members run the same build",
+                    unknown.getMessage() + " is not in the schema of the build on " + memberName
+                            + ". If it is new, it must wait" + " until all members run the same build",
                     unknown);
         } catch (RuntimeException malformed) {
             throw new StateLayerException(

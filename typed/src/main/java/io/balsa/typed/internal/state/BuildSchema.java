@@ -36,10 +36,10 @@ public final class BuildSchema<S> {
     private final List<CallType> calls;
     private final CallFormat format;
 
-    /** The state gets the time once the group has this line. Every build knows it, so a state may stop needing time. */
+    /** The state gets the time once the group has this line, so that all members begin at the same entry. */
     private final SchemaLine timed;
 
-    /** All that can be reached from the state and the commands, retired or not. Queries are not stored. */
+    /** All that can be reached from the state and the arguments of commands, retired or not. */
     private final Set<Component> stored;
 
     private final Map<String, SchemaLine> known;
@@ -64,12 +64,17 @@ public final class BuildSchema<S> {
                 .toList();
         walk.finish();
         format = new CallFormat(calls);
-        List<Component> roots = new ArrayList<>(
-                List.of(new Component(null, state, false), new Component(timed, null, !(sample instanceof Timed))));
+        List<Component> roots = new ArrayList<>(List.of(new Component(null, state, false)));
+        if (sample instanceof Timed) {
+            roots.add(new Component(timed, null, false));
+        }
         ofState = new GroupSchema(linesOf(Codec.closureOf(roots, _ -> true)));
-        calls.stream().filter(CallType::isCommand).forEach(command -> roots.addAll(command.components()));
+        List<CallType> commands = calls.stream().filter(CallType::isCommand).toList();
+        commands.forEach(it -> roots.add(new Component(it.line(), it.codec(), it.isRetired())));
         stored = Codec.closureOf(roots, _ -> true);
-        known = linesOf(stored).stream().collect(Collectors.toUnmodifiableMap(SchemaLine::text, Function.identity()));
+        commands.forEach(it -> roots.add(new Component(it.line(), it.result(), it.isRetired())));
+        known = linesOf(Codec.closureOf(roots, _ -> true)).stream()
+                .collect(Collectors.toUnmodifiableMap(SchemaLine::text, Function.identity()));
         offered = new GroupSchema(linesOf(Codec.closureOf(roots, component -> !component.isRetired())));
     }
 

@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
@@ -78,16 +80,22 @@ public final class CallFormat {
      * @throws RuntimeException if the bytes are malformed, or a constructor rejects them
      */
     public Object decodeCommand(byte[] bytes, Predicate<SchemaLine> schema) {
-        return decode(bytes, true, schema);
+        return decode(bytes, true, from -> ValueReader.ofRequest(from, schema), schema);
     }
 
     public Object decodeQuery(byte[] bytes) {
-        return decode(bytes, false, _ -> true);
+        return decode(bytes, false, ValueReader::ofClient, _ -> true);
     }
 
-    private Object decode(byte[] bytes, boolean isCommand, Predicate<SchemaLine> schema) {
+    /** Like {@link #decodeCommand} with all that this build knows, under the limits for a client. */
+    public void validateCommand(byte[] bytes) {
+        decode(bytes, true, ValueReader::ofClient, _ -> true);
+    }
+
+    private Object decode(
+            byte[] bytes, boolean isCommand, Function<JsonParser, ValueReader> reader, Predicate<SchemaLine> schema) {
         return MessageStreams.read(bytes, from -> {
-            ValueReader in = ValueReader.ofRequest(from, schema);
+            ValueReader in = reader.apply(from);
             readVersion(in);
             String tag = in.next(JsonToken.VALUE_STRING).getString();
             CallType type = byTag.get(tag);

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonParser;
 
 /**
@@ -188,14 +189,13 @@ public final class TypedState<S> implements LayeredState {
 
     /** Returns the schema that the state has afterwards. */
     private GroupSchema convert(GroupSchema base, GroupSchema wanted, Map<String, byte[]> initial) {
-        GroupSchema next = wanted;
-        try {
-            if (!base.isWithin(wanted)) {
-                Conversion.rehearse(value, build.state(), base, wanted);
-            }
-        } catch (NotInSchemaException _) {
-            // A command has stored something retired since the plan. Every build comes to this same verdict.
-            next = base.with(wanted);
+        // A command may have stored something in the way since the plan. Every build comes to the same verdict.
+        GroupSchema next = Stream.of(wanted, base.with(wanted))
+                .filter(it -> fits(base, it))
+                .findFirst()
+                .orElse(base);
+        if (next.fingerprint() == base.fingerprint()) {
+            return base;
         }
         Set<String> overwritten = Conversion.run(value, build.state(), base, next, wanted, initial);
         logger.info(
@@ -211,6 +211,15 @@ public final class TypedState<S> implements LayeredState {
                     index);
         }
         return next;
+    }
+
+    private boolean fits(GroupSchema base, GroupSchema next) {
+        try {
+            Conversion.rehearse(value, build.state(), base, next);
+            return true;
+        } catch (NotInSchemaException _) {
+            return false;
+        }
     }
 
     // The node passes streams.

@@ -104,7 +104,11 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
         this.probes = probes;
     }
 
-    /** @param gate gets each valid command, may block, and returns a response to keep the command from the node */
+    /**
+     * Puts a validator in front of a node.
+     *
+     * @param gate gets each valid command, may block, and returns a response to keep the command from the node
+     */
     public static CommandValidation before(
             RaftService node,
             Consumer<byte[]> validator,

@@ -350,6 +350,7 @@
                     <!-- They would overwrite each other. THIRD-PARTY.txt has them all. -->
                     <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
+                    <exclude>META-INF/FastDoubleParser-*</exclude>
                     <exclude>META-INF/AL2.0</exclude>
                     <exclude>META-INF/LGPL2.1</exclude>
                     <!-- JNA, JFFI and the libraries for compression bring native code for systems where Balsa does not use it. -->

@@ -297,6 +297,7 @@ class ArchitectureTest {
             ".reads",
             ".verify",
             ".workers",
+            ".layer",
             ".adapter",
             ".settings",
             ".replica",

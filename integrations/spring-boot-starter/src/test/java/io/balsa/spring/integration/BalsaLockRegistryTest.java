@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
+import io.balsa.spring.OnBothKindsOfThread;
 import io.balsa.spring.OneNodeTest;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.Session;
@@ -40,6 +41,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 // The tests lose locks, and leave them held by other threads.
 @SuppressWarnings("LockNotBeforeTry")
 @Tag("slow")
+@OnBothKindsOfThread
 class BalsaLockRegistryTest extends OneNodeTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 

@@ -28,6 +28,12 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-raft</artifactId>
     </dependency>
+    <!-- An application with a typed state has it already. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-typed</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The test framework of the application. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

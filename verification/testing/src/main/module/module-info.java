@@ -3,6 +3,8 @@ module io.balsa.testing {
     requires transitive io.balsa.lock;
     requires static org.junit.jupiter.api;
     requires static org.junit.platform.commons;
+    // Only for tests of a typed state.
+    requires static io.balsa.typed;
     // Only for tests with Spring.
     requires static spring.beans;
     requires static spring.boot;

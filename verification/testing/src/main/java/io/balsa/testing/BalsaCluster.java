@@ -44,7 +44,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * releases its locks. {@code @BeforeAll} gets a session of its own, which lasts as long as the class.
  *
  * <p><b>A state of your own:</b> a parameter {@code TestGroup<Prices>} is a new group of as many members as the cluster has nodes. Each member has a state
- * {@code new Prices()}. It ends with the test.
+ * {@code new Prices()}. It ends with the test. For a typed state, the test or the state has a static field {@code
+ * Schema<Prices>}.
  *
  * <p><b>A test that fails</b> shows what happened in its cluster and its groups, beside the stack trace; see {@link TestCluster#story}.
  *

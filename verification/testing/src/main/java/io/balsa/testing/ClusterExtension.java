@@ -104,17 +104,24 @@ final class ClusterExtension
      * @param type {@code TestGroup<Prices>}
      */
     private static ClusterUse<?> beginGroup(ExtensionContext context, Type type, int size) {
-        if (!(type instanceof ParameterizedType group
-                && group.getActualTypeArguments()[0] instanceof Class<?> state
-                && ReplicatedState.class.isAssignableFrom(state))) {
-            throw new ParameterResolutionException(
-                    "a parameter TestGroup<Prices> names a class that implements ReplicatedState, and " + type
-                            + " does not. For other groups, use TestGroup.start");
-        }
-        TestGroup<?> started = TestGroup.start(
-                size, member -> member.state(() -> (ReplicatedState) ReflectionSupport.newInstance(state)));
+        TestGroup<?> started = startGroup(type, size, context.getRequiredTestClass())
+                .orElseThrow(() -> new ParameterResolutionException(
+                        "a parameter TestGroup<Prices> names a class that implements ReplicatedState, and " + type
+                                + " does not. For a typed state, give the test or the state a static field"
+                                + " Schema<Prices>. For other groups, use TestGroup.start"));
         add(context, started);
         return new ClusterUse<>(started, started::close);
+    }
+
+    private static Optional<TestGroup<?>> startGroup(Type type, int size, Class<?> test) {
+        if (!(type instanceof ParameterizedType group && group.getActualTypeArguments()[0] instanceof Class<?> state)) {
+            return Optional.empty();
+        }
+        if (!ReplicatedState.class.isAssignableFrom(state)) {
+            return SchemaFields.start(size, state, test);
+        }
+        return Optional.of(TestGroup.start(
+                size, member -> member.state(() -> (ReplicatedState) ReflectionSupport.newInstance(state))));
     }
 
     private static void add(ExtensionContext context, TestNodes nodes) {

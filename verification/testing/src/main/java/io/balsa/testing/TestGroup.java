@@ -16,6 +16,8 @@ import java.util.function.Function;
  * }
  * }</pre>
  *
+ * <p>For a typed state, start it with {@code schema::setUp}, and call {@code schema.attach(group.member("n1"))}.
+ *
  * @param <M> the type of the state
  */
 public final class TestGroup<M> extends TestNodes {

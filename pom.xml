@@ -612,7 +612,7 @@
                   </group>
                   <group>
                     <title>Replicated state</title>
-                    <packages>io.balsa.raft*</packages>
+                    <packages>io.balsa.typed*:io.balsa.raft*</packages>
                   </group>
                   <group>
                     <title>Transactions and sagas</title>
@@ -632,6 +632,11 @@
                   </group>
                 </groups>
                 <additionalDependencies>
+                  <dependency>
+                    <groupId>io.balsa</groupId>
+                    <artifactId>balsa-typed</artifactId>
+                    <version>${project.version}</version>
+                  </dependency>
                   <dependency>
                     <groupId>io.balsa</groupId>
                     <artifactId>balsa-raft</artifactId>

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TestKitsInModulesIT {
     private static final String PROJECT = "verification/compatibility/src/test/applications/kits";
-    private static final List<String> TESTS = List.of("Cluster", "Group", "State", "Simulator", "Proxy");
+    private static final List<String> TESTS = List.of("Cluster", "Group", "State", "Simulator", "Proxy", "Typed");
 
     @TempDir
     private Path repository;
@@ -42,10 +42,11 @@ class TestKitsInModulesIT {
         String kit = pom.replaceAll("(?s).*(<dependency>.*?balsa-testing.*?</dependency>).*", "$1");
         String otherKits =
                 kit.replace("balsa-testing", "balsa-simulation") + kit.replace("balsa-testing", "balsa-contracts");
+        String typed = kit.replace("balsa-testing", "balsa-typed").replace("<scope>test</scope>", "");
 
         // Each test class gets a JVM of its own, in which no other kit has asked for the exports.
         new Application(directory, repository)
-                .copyOf(PROJECT, Map.of("</dependencies>", otherKits + "</dependencies>"))
+                .copyOf(PROJECT, Map.of("</dependencies>", otherKits + typed + "</dependencies>"))
                 .replace("src/main/java/module-info.java", Map.of("io.balsa.lock", module))
                 .runMaven("test", "-DreuseForks=false");
 

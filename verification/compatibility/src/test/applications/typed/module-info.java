@@ -1,0 +1,5 @@
+module bank {
+    requires io.balsa.typed;
+
+    opens bank to io.balsa.typed;
+}

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client of a typed group, in a process that is no member; see {@link Schema#connect}. Its build may be older or newer
- * than the members'. Its commands take effect once and in the order of their calls, or not at all. Thread-safe.
+ * A client of a typed group, in a process that is no member; see {@link Schema#connect}. Its build may be older or
+ * newer than the members'. Its commands take effect once and in the order of their calls, or not at all. Thread-safe.
  *
  * @param <S> the class of the state
  */

@@ -17,7 +17,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * The class of a replicated state, with its commands and queries. Immutable, so members, clients and tests can share one.
+ * The class of a replicated state, with its commands and queries. Immutable, so members, clients and tests can share
+ * one.
  *
  * {@snippet :
  * try (Replicated<Accounts> bank = Schema.of(Accounts::new, Op.class).start(member)) {
@@ -50,7 +51,8 @@ public final class Schema<S> {
      *
      * @param newState returns a new state at each call, such as {@code Accounts::new}
      * @param calls records that implement {@link Command} or {@link Query}, or sealed interfaces of such records
-     * @throws IllegalArgumentException if a type would not come back from a snapshot exactly; the message names the field
+     * @throws IllegalArgumentException if a type would not come back from a snapshot exactly; the message names the
+     *     field
      */
     public static <S> Schema<S> of(Supplier<S> newState, Class<?>... calls) {
         Objects.requireNonNull(newState, "newState");
@@ -114,8 +116,9 @@ public final class Schema<S> {
     }
 
     /**
-     * Creates the data directory of a new group's first member from an object that the application has filled, as {@link
-     * RaftGroup.Builder#importState} does. This is also how a state with {@code byte[]} commands becomes a typed one.
+     * Creates the data directory of a new group's first member from an object that the application has filled, as
+     * {@link RaftGroup.Builder#importState} does. This is also how a state with {@code byte[]} commands becomes a typed
+     * one.
      *
      * @param member has all settings but the state. Pass it to {@link #start(RaftGroup.Builder)} afterwards
      */

@@ -193,6 +193,10 @@ class ReplicatedTest {
 
             Stream.concat(Stream.of(adoption), CallFormatTest.malformed().map(it -> (byte[]) it.get()[1]))
                     .forEach(bytes -> {
+                        assertThatThrownBy(() -> shop.group().call(bytes))
+                                .isInstanceOf(MalformedRequestException.class);
+                        assertThatThrownBy(() -> shop.group().propose(bytes).join())
+                                .hasCauseInstanceOf(MalformedRequestException.class);
                         assertThatThrownBy(() -> client.call(bytes)).isInstanceOf(MalformedRequestException.class);
                         assertThatThrownBy(() -> client.ask(bytes)).isInstanceOf(MalformedRequestException.class);
                     });

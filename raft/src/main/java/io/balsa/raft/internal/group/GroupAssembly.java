@@ -90,7 +90,7 @@ public final class GroupAssembly<M> {
         this.description = description;
         this.port = port;
         this.group = group;
-        this.calls = parts.keep("calls", new GroupCalls(port, group, this::divergence));
+        this.calls = parts.keep("calls", new GroupCalls(port, group, replica.layer(), this::divergence));
         this.leaders = new LeaderListeners(member, port.executor(), activities);
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
@@ -218,6 +218,10 @@ public final class GroupAssembly<M> {
             calls.leadershipChanged(validation.isPresent() ? validation.get().leadershipChanged(bound) : bound, token);
             leaders.leadershipChanged(token);
         });
+        if (description.validator.isEmpty()) {
+            validation.ifPresent(
+                    queue -> calls.bypassValidator(() -> queue.isIdle() ? Optional.of(service) : Optional.empty()));
+        }
         RaftService validated =
                 validation.map(present -> unlessHung(present, node, options)).orElse(service);
         port.clients()

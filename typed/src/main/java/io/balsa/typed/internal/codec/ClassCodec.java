@@ -147,7 +147,9 @@ public final class ClassCodec extends MutableCodec {
         readFinal(target, in);
     }
 
-    /** What the constructor gives the fields that a schema adds, under the name of this class. Empty if it adds none. */
+    /**
+     * What the constructor gives the fields that a schema adds, under the name of this class. Empty if it adds none.
+     */
     public Map<String, byte[]> initialValues(Predicate<SchemaLine> before, Predicate<SchemaLine> after) {
         List<StoredMember> added = only(member -> after.test(member.line()) && !before.test(member.line()));
         return added.isEmpty() ? Map.of() : Map.of(name(), bytesOf(added, factory.get(), after));

@@ -54,10 +54,9 @@ final class CollectionCodec extends MutableCodec {
         this.keys = keys;
         this.values = values;
         this.ofMessages = CollectionKind.firstFor(declared)
-                .orElseThrow(
-                        () -> new UnfitValueException(
-                                declared.getName()
-                                        + " is not supported; declare it as a Map, List, Set or Deque, or as a usual class of the JDK"));
+                .orElseThrow(() -> new UnfitValueException(declared.getName()
+                        + " is not supported; declare it as a Map, List, Set or"
+                        + " Deque, or as a usual class of the JDK"));
     }
 
     @Override
@@ -116,7 +115,8 @@ final class CollectionCodec extends MutableCodec {
         for (int i = 1; out.isSnapshot() && i < list.size(); i++) {
             if (Arrays.equals(list.get(i - 1).key(), list.get(i).key()) && storesWholeKeys(out.schema)) {
                 throw new UnfitValueException(
-                        "two of its keys have the same content, so their order is undefined; use a LinkedHashSet or LinkedHashMap");
+                        "two of its keys have the same content, so their order is undefined; use a"
+                                + " LinkedHashSet or LinkedHashMap");
             }
         }
         return list.stream().map(SortedItem::item).collect(Collectors.toCollection(ArrayList::new));
@@ -149,8 +149,8 @@ final class CollectionCodec extends MutableCodec {
     }
 
     /**
-     * Reads the items. A comparator or an eviction may depend on other fields of the owner, so such items wait for those.
-     * A key within a cycle may be unfinished when it is added, so its collection is filled again at the end.
+     * Reads the items. A comparator or an eviction may depend on other fields of the owner, so such items wait for
+     * those. A key within a cycle may be unfinished when it is added, so its collection is filled again at the end.
      *
      * @param kind null for a class of the application
      */

@@ -27,7 +27,9 @@ abstract class MutableCodec extends Codec {
         return true;
     }
 
-    /** If the object is that of a final field which comes later, a map names that field, so that a reader refills it. */
+    /**
+     * If the object is that of a final field which comes later, a map names that field, so that a reader refills it.
+     */
     @Override
     final void put(Object value, ValueWriter out) {
         if (out.wroteReference(value)) {

@@ -81,7 +81,8 @@ public final class RecordCodec extends Codec {
     }
 
     /**
-     * Calls the constructor as a reader will. If that throws or changes a value, it must show now, while the log is kept.
+     * Calls the constructor as a reader will. If that throws or changes a value, it must show now, while the log is
+     * kept.
      *
      * @return the mutable components of a snapshot that the constructor replaces by equal copies
      */
@@ -97,8 +98,8 @@ public final class RecordCodec extends Codec {
                 continue;
             }
             if (!Objects.deepEquals(held, copy) && !hasSameContent(held, copy, member.codec(), out)) {
-                throw new UnfitValueException(
-                                "the constructor changes it again whenever the record is read; do that in a static method instead")
+                throw new UnfitValueException("the constructor changes it again whenever the record is read; do"
+                                + " that in a static method instead")
                         .in(member.path());
             }
             if (out.isSnapshot() && member.codec() instanceof MutableCodec codec && codec.isMutable(held)) {

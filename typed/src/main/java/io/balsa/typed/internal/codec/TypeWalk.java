@@ -83,9 +83,9 @@ public final class TypeWalk {
         } else if (Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw)) {
             return ofCollection(type);
         } else if (isOfJdk(raw)) {
-            throw new UnfitValueException(
-                    raw.getName()
-                            + " is not supported; use a record, a sealed type or a plain value, or make the field static or transient");
+            throw new UnfitValueException(raw.getName()
+                    + " is not supported; use a record, a sealed type or a plain value, or"
+                    + " make the field static or transient");
         } else if (MessageLite.class.isAssignableFrom(raw) && !Modifier.isAbstract(raw.getModifiers())) {
             return ScalarCodecs.ofMessage(raw);
         } else if (type.isChoice()) {

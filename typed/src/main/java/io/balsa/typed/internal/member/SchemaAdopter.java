@@ -31,7 +31,9 @@ final class SchemaAdopter implements AutoCloseable {
     private static final Log LOG = Log.of(SchemaAdopter.class);
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
-    /** A rehearsal may walk the whole state while commands wait, so one that has failed is repeated ever more rarely. */
+    /**
+     * A rehearsal may walk the whole state while commands wait, so one that has failed is repeated ever more rarely.
+     */
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
     /** No event says that an elected member has lost the leadership before it began. */

@@ -85,6 +85,11 @@ public final class TypedLayer<S> implements StateLayer {
     }
 
     @Override
+    public boolean admitsAll() {
+        return progress.schema().fingerprint() == build.offered().fingerprint();
+    }
+
+    @Override
     public Optional<String> failure() {
         return Optional.ofNullable(adopter).flatMap(SchemaAdopter::warning);
     }

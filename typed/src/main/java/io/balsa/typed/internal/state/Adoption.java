@@ -24,8 +24,8 @@ import tools.jackson.core.JsonParser;
  * these components are its stored format.
  *
  * @param base the fingerprint of the schema that it replaces. On any other, it has no effect
- * @param initial the values of added fields by their classes, so that no later build's constructor changes a replay. The
- *     first adoption has the whole state, under {@link #WHOLE_STATE}
+ * @param initial the values of added fields by their classes, so that no later build's constructor changes a replay.
+ *     The first adoption has the whole state, under {@link #WHOLE_STATE}
  */
 record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
     static final String WHOLE_STATE = "";

@@ -55,7 +55,8 @@ final class TypedSnapshot {
     static SchemaProgress read(BuildSchema<?> build, Object state, InputStream input) throws IOException {
         if (!Arrays.equals(input.readNBytes(MAGIC.length), MAGIC)) {
             throw new StateLayerException(
-                    "the snapshot is not that of a typed state. The data is unchanged: start this member with its former"
+                    "the snapshot is not that of a typed state. The data is unchanged: start this"
+                            + " member with its former"
                             + " state. To move that to a typed one, begin a new group with Schema.importState",
                     null);
         }

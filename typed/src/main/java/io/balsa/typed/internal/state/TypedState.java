@@ -205,7 +205,8 @@ public final class TypedState<S> implements LayeredState {
                 base.without(next).texts());
         if (!overwritten.isEmpty()) {
             logger.warn(
-                    "{} begin with their initial values at index {}. What commands wrote there before all members ran this"
+                    "{} begin with their initial values at index {}. What commands wrote there"
+                            + " before all members ran this"
                             + " build is discarded, since the members did not agree on it",
                     overwritten,
                     index);

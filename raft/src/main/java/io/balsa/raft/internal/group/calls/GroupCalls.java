@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.group.calls;
 
 import io.balsa.raft.RaftGroup;
+import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
@@ -8,6 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.engine.MemberChanges;
+import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.node.RaftNode;
@@ -35,18 +37,20 @@ public final class GroupCalls implements AutoCloseable {
     private final RaftClient reads;
     private final MemberChanges memberChanges;
     private final GroupSession session;
+    private final Optional<OwnCommands> own;
     private final Supplier<Optional<String>> divergence;
 
     /**
      * @param group the name under which the other members know the group
      * @param divergence why this member's state must not be read, if so
      */
-    public GroupCalls(GroupPort port, String group, Supplier<Optional<String>> divergence) {
+    public GroupCalls(GroupPort port, String group, Optional<StateLayer> layer, Supplier<Optional<String>> divergence) {
         this.divergence = divergence;
         // The service of this node, which may start later.
         RaftService node = port.clients().service(group);
+        own = layer.map(present -> new OwnCommands(present, node));
         commands = ClientBuilderAccess.create()
-                .service(port.address(), node)
+                .service(port.address(), own.isPresent() ? own.get() : node)
                 .connector(leader -> port.links().to(leader, group))
                 .timer(port.timer().shared())
                 .builder()
@@ -76,7 +80,23 @@ public final class GroupCalls implements AutoCloseable {
     }
 
     public CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
-        return session.propose(command, timeout);
+        Optional<MalformedRequestException> rejection = rejectionOf(command);
+        return rejection.isPresent()
+                ? CompletableFuture.failedFuture(rejection.get())
+                : session.propose(command, timeout);
+    }
+
+    private Optional<MalformedRequestException> rejectionOf(byte[] command) {
+        return own.isPresent() ? own.get().rejectionOf(command) : Optional.empty();
+    }
+
+    /**
+     * Lets the commands that a layer has validated on their callers' threads go straight to the node.
+     *
+     * @param node empty while they would overtake a command that waits for the validator
+     */
+    public void bypassValidator(Supplier<Optional<RaftService>> node) {
+        own.ifPresent(commandsOfLayer -> commandsOfLayer.bypassValidator(node));
     }
 
     /**
@@ -88,11 +108,17 @@ public final class GroupCalls implements AutoCloseable {
             throw new IllegalStateException("call would wait for its own thread, which is in a command or a read of"
                     + " the same state; call after that has returned, or use propose without waiting");
         }
+        rejectionOf(command).ifPresent(rejection -> {
+            throw rejection;
+        });
         return session.call(command, timeout);
     }
 
     public CompletableFuture<byte[]> proposeAsLeader(long fencingToken, byte[] command, Duration timeout) {
-        return session.proposeAsLeader(fencingToken, command, timeout);
+        Optional<MalformedRequestException> rejection = rejectionOf(command);
+        return rejection.isPresent()
+                ? CompletableFuture.failedFuture(rejection.get())
+                : session.proposeAsLeader(fencingToken, command, timeout);
     }
 
     /** See {@link GroupSession#leadershipChanged}. */

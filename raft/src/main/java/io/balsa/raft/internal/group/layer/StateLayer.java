@@ -18,7 +18,9 @@ public interface StateLayer extends Supplier<ReplicatedState>, FallibleTask, Aut
     /** Called once the node runs, and before any command reaches {@link #validate}. */
     void begin(LayerMember member);
 
-    /** Rejects a command by throwing. It runs before the application's own validator, on the same thread. */
+    /**
+     * Rejects a command with a {@link StateLayerException}. It may run application code, on several threads at once.
+     */
     void validate(byte[] command);
 
     /**
@@ -28,6 +30,9 @@ public interface StateLayer extends Supplier<ReplicatedState>, FallibleTask, Aut
      * @return the response if the node must not get the command
      */
     Optional<ClientResponse> admit(Supplier<byte[]> command);
+
+    /** Whether {@link #admit} would pass any command now. Does not block. */
+    boolean admitsAll();
 
     /** Called before the node closes. It ends a wait in {@link #admit}. */
     @Override

@@ -165,6 +165,11 @@ public final class CommandValidation implements RaftService, Task, AutoCloseable
         return _ -> {};
     }
 
+    /** Whether no command waits for the validator, or is in it. */
+    public synchronized boolean isIdle() {
+        return !isClosed && current == null && queue.isEmpty();
+    }
+
     /** The node rejects such a command itself. */
     private boolean isTooLarge(ClientRequest.Propose command) {
         return SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes();

@@ -119,6 +119,8 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.internal.node.leadership to
             io.balsa.statemachine;
+    exports io.balsa.raft.internal.node.lifecycle to
+            io.balsa.spring;
     exports io.balsa.raft.internal.node.snapshots to
             io.balsa.simulation;
     exports io.balsa.raft.internal.peers to

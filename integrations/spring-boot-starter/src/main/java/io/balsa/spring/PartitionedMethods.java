@@ -6,6 +6,7 @@ import io.balsa.lock.PartitionWorker;
 import io.balsa.lock.Partitions;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.node.lifecycle.ProcessHold;
 import io.balsa.raft.internal.platform.pools.ThreadShortage;
 import io.balsa.spring.internal.advice.AnnotationTimes;
 import io.balsa.spring.internal.advice.GuardPostProcessor;
@@ -84,6 +85,8 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     // Guarded by this.
     private Map<String, Group> groups;
     private boolean isRunning;
+    /** Present while the methods run, or wait for a partition or a leadership. Their own threads are daemons. */
+    private Optional<ProcessHold> hold = Optional.empty();
 
     PartitionedMethods(Session session, ConfigurableListableBeanFactory beans, Elections elections) {
         this.session = session;
@@ -202,6 +205,10 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     @Override
     public synchronized void start() {
         afterSingletonsInstantiated();
+        if (hold.isEmpty() && !groups.isEmpty()) {
+            hold = Optional.of(new ProcessHold("partitions"));
+            hold.get().begin();
+        }
         isRunning = true;
         groups.keySet().forEach(this::joinOrLeave);
     }
@@ -222,10 +229,13 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     @Override
     public void stop() {
         List<Partitions> leaving;
+        Optional<ProcessHold> held;
         synchronized (this) {
             isRunning = false;
             leaving = List.copyOf(joined.values());
             joined.clear();
+            held = hold;
+            hold = Optional.empty();
         }
         // In parallel, so that the timeouts, which bound each close, do not add up.
         Uninterrupted.await(
@@ -234,6 +244,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
                                 group::close, task -> ThreadShortage.startThread("balsa-partition-close", task)))
                         .toArray(CompletableFuture[]::new)),
                 Long.MAX_VALUE);
+        held.ifPresent(ProcessHold::close);
     }
 
     @Override

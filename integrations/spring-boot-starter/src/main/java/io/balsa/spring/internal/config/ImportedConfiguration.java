@@ -40,6 +40,9 @@ final class ImportedConfiguration implements AutoCloseable {
     /** How long a start waits for an import that must be there, unless {@code balsa.wait-for-cluster} is set. */
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
+    /** How long a training run waits for an import. A build often has no route to the cluster. */
+    private static final Duration TRAINING_WAIT = Duration.ofSeconds(2);
+
     private final ConfigurableEnvironment environment;
     private final BalsaProperties properties;
     private final CompletableFuture<ApplicationContext> application = new CompletableFuture<>();
@@ -132,8 +135,9 @@ final class ImportedConfiguration implements AutoCloseable {
     }
 
     /** A location is required if any of its imports is. A build does not need the cluster. */
-    private static boolean isRequired(ConfigImport.Keys keys, List<ConfigImport.Place> places) {
+    private boolean isRequired(ConfigImport.Keys keys, List<ConfigImport.Place> places) {
         return !Launch.isAotProcessing()
+                && !isTrainingClient()
                 && places.stream()
                         .map(ConfigImport.Place::keys)
                         .anyMatch(other ->
@@ -142,10 +146,22 @@ final class ImportedConfiguration implements AutoCloseable {
 
     private KeyValueCache opened(ConfigImport.Keys keys) {
         KeyValueCache cache = KeyValueCache.openInBackground(client.keyValues(), keys.prefix());
-        if (!cache.awaitLoaded(properties.session().requestTimeout())) {
+        if (!cache.awaitLoaded(optionalWait())) {
             late.add(keys.toString());
         }
         return cache;
+    }
+
+    private Duration optionalWait() {
+        if (!isTrainingClient()) {
+            return properties.session().requestTimeout();
+        }
+        // If one import has not come, the others would not either.
+        return late.isEmpty() ? TRAINING_WAIT : Duration.ofMillis(1);
+    }
+
+    private boolean isTrainingClient() {
+        return node.isEmpty() && Launch.isTrainingRun(environment);
     }
 
     private KeyValueCache loaded(ConfigImport.Keys keys) {

@@ -61,6 +61,9 @@ public final class EmbeddedNode implements AutoCloseable {
 
             To start without Balsa, set balsa.enabled=false. To use a cluster of servers, set balsa.mode=client.""";
 
+    private static final String NO_LOCKS = "this is a training run (spring.context.exit=onRefresh), whose empty node"
+            + " would exclude no other process; to use the configured cluster, set " + Launch.REDIRECT + "=false";
+
     private final BalsaProperties properties;
     private final NodeProperties more;
     /** The source of the properties of TLS, which a stand-in must not take from the application. */
@@ -84,12 +87,20 @@ public final class EmbeddedNode implements AutoCloseable {
     public static EmbeddedNode start(
             BalsaProperties properties, Environment environment, Optional<NodeTracing> tracing) {
         NodeProperties more = NodeProperties.of(environment);
-        EmbeddedNode embedded = !properties.inMemory() && Launch.isTestOnRealData(environment)
+        boolean isTraining = Launch.isTrainingRun(environment);
+        boolean isTest = !isTraining && !properties.inMemory() && Launch.isTestOnRealData(environment);
+        if (isTest) {
+            LOG.info(
+                    "this test gets an empty node in memory, instead of the one in {}; to use that one, set {}=false",
+                    properties.dataDirectory(),
+                    Launch.REDIRECT);
+        }
+        EmbeddedNode embedded = isTraining || isTest
                 ? standIn(properties, more)
                 : new EmbeddedNode(properties, more, Binder.get(environment));
         embedded.check();
         try {
-            embedded.start(Binder.get(environment), tracing);
+            embedded.start(Binder.get(environment), tracing, isTraining);
             return embedded;
         } catch (RuntimeException e) {
             embedded.close();
@@ -102,9 +113,6 @@ public final class EmbeddedNode implements AutoCloseable {
 
     /** A cluster of its own. It uses none of the real node's files, ports, peers and keys. */
     private static EmbeddedNode standIn(BalsaProperties real, NodeProperties more) {
-        LOG.info(
-                "this test gets an empty node in memory, instead of the one in {}; to use that one, set balsa.testing.redirect=false",
-                real.dataDirectory());
         String id = Objects.requireNonNullElse(real.nodeId(), "test");
         Map<String, Object> values = Map.of(
                 "node-id",
@@ -141,7 +149,7 @@ public final class EmbeddedNode implements AutoCloseable {
         return rest;
     }
 
-    private synchronized void start(Binder binder, Optional<NodeTracing> tracing) {
+    private synchronized void start(Binder binder, Optional<NodeTracing> tracing, boolean isTraining) {
         CoordinationNode.Builder builder = builder();
         tracing.ifPresent(builder::tracing);
         Optional<TlsOptions> tls = TlsProperties.of(properties, security);
@@ -157,6 +165,9 @@ public final class EmbeddedNode implements AutoCloseable {
                 OptionalParts.cap(more.capKeys(), builder, properties.nodes().size()),
                 OptionalParts.healthChecks(more.healthCheck().withAliases(binder), listenHost),
                 OptionalParts.transactions(more.transactions(), dialing));
+        if (isTraining) {
+            ConfiguredNodes.rejectLocks(builder, NO_LOCKS);
+        }
         if (more.audit().file() != null) {
             AuditLog audit = openAuditLog(more.audit());
             closers.push(audit::close);

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.spring.BalsaProperties;
+import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
@@ -124,7 +125,10 @@ public final class Sessions {
                 || !ClientAddresses.areLoopback(properties)) {
             options.clusterId(properties.clusterId());
         }
-        TlsProperties.of(properties, Binder.get(environment)).ifPresent(options::tls);
+        // The stand-in of a training run has no key, and the build may have none either.
+        if (properties.mode() == BalsaProperties.Mode.CLIENT || !Launch.isTrainingRun(environment)) {
+            TlsProperties.of(properties, Binder.get(environment)).ifPresent(options::tls);
+        }
         UserProperties.of(properties).ifPresent(options::credentials);
         return options.build();
     }

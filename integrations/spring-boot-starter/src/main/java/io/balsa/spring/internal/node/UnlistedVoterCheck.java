@@ -34,6 +34,7 @@ final class UnlistedVoterCheck {
         if (directory == null
                 || !NodeProperties.of(environment).followNodeList()
                 || Launch.isTestOnRealData(environment)
+                || Launch.isTrainingRun(environment)
                 || OwnListEntry.read(directory, name).isPresent()) {
             return;
         }

@@ -10,6 +10,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.boot.origin.TextResourceOrigin;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ClassPathResource;
@@ -17,6 +18,9 @@ import org.springframework.core.io.Resource;
 
 /** Tells builds and tests from the running application, which alone may open the node's data directory. */
 public final class Launch {
+    /** If this property is false, a test or a training run starts as it is configured. */
+    public static final String REDIRECT = "balsa.testing.redirect";
+
     private static final ConfigurationPropertyName DATA_DIRECTORY =
             ConfigurationPropertyName.of("balsa.data-directory");
     /** The sources of a test's {@code properties}, of {@code @DynamicPropertySource} and of {@code TestPropertyValues}. */
@@ -32,12 +36,23 @@ public final class Launch {
         return Boolean.getBoolean("spring.aot.processing");
     }
 
+    /** Whether Spring will halt the JVM once it has created the beans, as in a build that writes an AOT cache. */
+    public static boolean isTrainingRun(Environment environment) {
+        // Spring reads this from the system properties and spring.properties, but not from the environment.
+        return "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"))
+                && mayRedirect(environment);
+    }
+
+    private static boolean mayRedirect(Environment environment) {
+        return environment.getProperty(REDIRECT, Boolean.class, true);
+    }
+
     /** Whether Spring's test framework is loading a context whose data directory is the application's, not one that the test has set. */
     public static boolean isTestOnRealData(Environment environment) {
         if (!StackWalker.getInstance()
                         .walk(frames -> frames.anyMatch(
                                 frame -> frame.getClassName().startsWith("org.springframework.test.context.cache.")))
-                || !environment.getProperty("balsa.testing.redirect", Boolean.class, true)) {
+                || !mayRedirect(environment)) {
             return false;
         }
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {

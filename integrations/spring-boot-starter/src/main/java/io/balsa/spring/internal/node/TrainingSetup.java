@@ -1,0 +1,104 @@
+package io.balsa.spring.internal.node;
+
+import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.spring.BalsaProperties;
+import io.balsa.spring.internal.startup.Launch;
+import io.balsa.spring.internal.startup.StartFailure;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Overrides the properties that a training run can't have, since it is part of a build; see {@link
+ * Launch#isTrainingRun}. A client stays one, but does not wait. Any other application gets the stand-in of {@link
+ * EmbeddedNode}. So does a client that lacks its addresses or secrets, since it must not connect without them.
+ */
+final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+    private static final Log LOG = Log.of(TrainingSetup.class);
+
+    private static final String SOURCE = "Balsa's training run";
+    private static final String NODE_ID = "training";
+
+    /** The stand-in picks its own port. It is ready within milliseconds, and beans may read from it at once. */
+    private static final Map<String, Object> OF_STAND_IN = Map.ofEntries(
+            Map.entry("balsa.mode", "embedded"),
+            Map.entry("balsa.cluster-id", "balsa"),
+            Map.entry("balsa.node-id", NODE_ID),
+            Map.entry("balsa.nodes", NODE_ID + "=127.0.0.1:1"),
+            Map.entry("balsa.wait-for-cluster", "1m"));
+
+    private static final Map<String, Object> OF_CLIENT = Map.of("balsa.wait-for-cluster", "0s");
+
+    /** After the configuration files are read, and before the imports from Balsa are. */
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE + 12;
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+        ConfigurableEnvironment environment = event.getEnvironment();
+        if (!Launch.isTrainingRun(environment) || !environment.getProperty("balsa.enabled", Boolean.class, true)) {
+            return;
+        }
+        // Placeholders of the application may refer to the ID, even in a client.
+        environment
+                .getPropertySources()
+                .addLast(new MapPropertySource(SOURCE + " (defaults)", Map.of("balsa.node-id", NODE_ID)));
+        boolean isClient = isCompleteClient(Binder.get(environment));
+        environment.getPropertySources().addFirst(new MapPropertySource(SOURCE, isClient ? OF_CLIENT : OF_STAND_IN));
+        // Logging is not set up before that.
+        event.getBootstrapContext().addCloseListener(_ -> announce(isClient));
+    }
+
+    private static boolean isCompleteClient(Binder binder) {
+        try {
+            BalsaProperties properties = binder.bindOrCreate(
+                    "balsa", Bindable.of(BalsaProperties.class), new ClusterNodesText(BindHandler.DEFAULT));
+            if (properties.mode() != BalsaProperties.Mode.CLIENT) {
+                return false;
+            }
+            String addresses = ClientAddresses.of(properties);
+            TlsProperties.of(properties, binder);
+            UserProperties.of(properties);
+            BalsaProperties.Tls tls = properties.tls();
+            Path key = binder.bind("balsa.cluster.key", Path.class).orElse(null);
+            return Stream.of(key, tls.authority(), tls.certificate(), tls.key())
+                            .filter(Objects::nonNull)
+                            .allMatch(Files::isReadable)
+                    // The binder leaves the placeholder of a variable that is not set.
+                    && Stream.of(
+                                    addresses,
+                                    properties.clusterId(),
+                                    properties.user(),
+                                    properties.password(),
+                                    properties.token())
+                            .noneMatch(text -> text != null && text.matches(".*\\$\\{.+}.*"));
+        } catch (StartFailure | BindException _) {
+            // The real start reports it, if it is a mistake.
+            return false;
+        }
+    }
+
+    private static void announce(boolean isClient) {
+        LOG.info(
+                "this is a training run (spring.context.exit=onRefresh), so {}; to start as configured, set {}=false",
+                isClient
+                        ? "the client does not wait for its cluster, and its imports are optional"
+                        : "it gets an empty node in memory, which opens no data directory and grants no lock",
+                Launch.REDIRECT);
+        // Spring halts the JVM, which runs no hook that would write the line.
+        Log.queue().flush();
+    }
+}

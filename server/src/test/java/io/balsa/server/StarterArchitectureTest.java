@@ -24,7 +24,7 @@ import io.balsa.spring.Partitioned;
 
 /**
  * The allowed dependencies between the packages of the Spring Boot starter. The rules are not among the starter's own
- * tests, since those also run with the libraries of other versions of Spring Boot.
+ * tests, since those run on JUnit 6, and ArchUnit's engine is that of JUnit 5.
  */
 @AnalyzeClasses(packages = "io.balsa.spring", importOptions = ImportOption.DoNotIncludeTests.class)
 class StarterArchitectureTest {

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>5.2.5</version>
+    <version>4.10.8</version>
   </parent>
   <groupId>shop</groupId>
   <artifactId>shop</artifactId>

@@ -152,6 +152,28 @@ class ForwardingTest {
     }
 
     @Test
+    void afterAChangeOfLeaderAllKeepAlivesShareOneConnection() {
+        CoordinationNode next = cluster.nodes().stream()
+                .filter(node -> !node.id().equals(leader.id()) && !node.id().equals(follower.id()))
+                .findFirst()
+                .orElseThrow();
+        SessionOptions options = SessionOptions.builder()
+                .requestTimeout(LONG)
+                .ttl(Duration.ofSeconds(15))
+                .build();
+        try (Session first = Session.connect(address(), options);
+                Session second = Session.connect(address(), options)) {
+            CoordinationNodeAccess.running(leader)
+                    .raft()
+                    .transferLeadership(Optional.of(next.status().id()))
+                    .join();
+            long transferred = next.status().lastIndex();
+            await().until(() -> first.lastSeenIndex() > transferred && second.lastSeenIndex() > transferred);
+            assertThat(next.status().connections().orElseThrow().open()).isOne();
+        }
+    }
+
+    @Test
     void aRequestIsChargedOnBothNodesAndCountsForTheLimitsOfItsClient() {
         try (Session session = Session.connect(address(), OPTIONS)) {
             CompletableFuture<Long> put = session.keyValues().putAsync("large", new byte[200_000]);

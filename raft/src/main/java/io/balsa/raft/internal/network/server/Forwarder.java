@@ -18,8 +18,8 @@ import java.util.function.IntConsumer;
 /**
  * Forwards the requests of one client to the leader, if the client asks for it with {@link ClientRequest.Forward}.
  *
- * <p>Each client has its own connection to the leader. So its requests keep their order, the leader limits it like any other client, and its
- * keep-alives never wait for the work of others. A request is sent once and without its wrapper: it can't loop, only the client retries, and
+ * <p>{@link ForwardingConnection} decides on which connection a request travels.
+ * A request is sent once and without its wrapper: it can't loop, only the client retries, and
  * the three outcomes stay exact.
  *
  * <p>Public for the simulator. Used on one thread; responses may arrive on any.

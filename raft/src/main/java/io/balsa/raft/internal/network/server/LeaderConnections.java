@@ -59,6 +59,7 @@ public final class LeaderConnections {
     private final ClientCapacity capacity;
     private final Tls tls;
     private final NetworkThreads threads;
+    private final SharedUpkeep upkeep;
     /** Null until the node has started. */
     private volatile Member member;
 
@@ -69,6 +70,28 @@ public final class LeaderConnections {
         this.capacity = capacity;
         this.tls = tls;
         this.threads = threads;
+        // Keep-alives, renewals and releases have no rate limit, so the leader needs no client's address for them.
+        this.upkeep = new SharedUpkeep(leader -> open(leader, self.nodeId().value(), ClientPurpose.MEMBER));
+    }
+
+    /** @param origin whose requests the connection carries */
+    private RaftConnection open(HostAndPort leader, String origin, ClientPurpose purpose) {
+        ServiceConnectionLimits usual = ServiceConnectionLimits.DEFAULT;
+        return NettyRaftService.forwarding(
+                leader,
+                self.clusterId(),
+                member.group(),
+                origin,
+                new ServiceConnectionLimits(
+                        limits.maxFrameBytes(),
+                        REQUEST_TIMEOUT_MILLIS,
+                        usual.connectTimeoutMillis(),
+                        HANDSHAKE_TIMEOUT_MILLIS,
+                        usual.keepAliveMillis(),
+                        usual.retryMillis(),
+                        purpose),
+                tls,
+                threads);
     }
 
     void begin(Member started) {
@@ -132,32 +155,34 @@ public final class LeaderConnections {
                     .apply(leader)
                     .orElseThrow(() -> new IllegalStateException(
                             "it runs a version of Balsa that accepts no forwarded requests; upgrade it"));
-            // The client has been admitted already, so this connection may use the reserve for members.
-            if (!capacity.tryOpen(
-                    (long) limits.maxConnections() + ClientPurpose.MEMBER.reserve() + purpose.reserve())) {
-                throw new IllegalStateException(ClientGate.atLimit(self.nodeId(), limits));
-            }
-            ServiceConnectionLimits usual = ServiceConnectionLimits.DEFAULT;
-            RaftConnection connection = NettyRaftService.forwarding(
-                    address,
-                    self.clusterId(),
-                    member.group(),
-                    HandshakeAcceptor.hostOf(channel),
-                    new ServiceConnectionLimits(
-                            limits.maxFrameBytes(),
-                            REQUEST_TIMEOUT_MILLIS,
-                            usual.connectTimeoutMillis(),
-                            HANDSHAKE_TIMEOUT_MILLIS,
-                            usual.keepAliveMillis(),
-                            usual.retryMillis(),
-                            purpose),
-                    tls,
-                    threads);
+            RaftConnection connection =
+                    new ForwardingConnection(upkeep.join(address), () -> openOwn(address), this::schedule);
             RaftService checked = member.checks().apply(local, connection);
             return new RaftConnection() {
                 @Override
                 public CompletableFuture<ClientResponse> submit(ClientRequest request) {
                     return checked.submit(request);
+                }
+
+                @Override
+                public void close() {
+                    connection.close();
+                }
+            };
+        }
+
+        /** @throws IllegalStateException if this node is at its limit of connections */
+        private RaftConnection openOwn(HostAndPort leader) {
+            // The client has been admitted already, so this connection may use the reserve for members.
+            if (!capacity.tryOpen(
+                    (long) limits.maxConnections() + ClientPurpose.MEMBER.reserve() + purpose.reserve())) {
+                throw new IllegalStateException(ClientGate.atLimit(self.nodeId(), limits));
+            }
+            RaftConnection connection = open(leader, HandshakeAcceptor.hostOf(channel), purpose);
+            return new RaftConnection() {
+                @Override
+                public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+                    return connection.submit(request);
                 }
 
                 @Override

@@ -40,6 +40,26 @@ public interface RaftService {
         return LinkStatus.CLEAR;
     }
 
+    /** Tells an observer from now on whether there is a connection. A service without connections tells it nothing. */
+    default void observeLink(LinkObserver observer) {}
+
+    /**
+     * Opens a connection without a request, unless there is one. The {@link LinkObserver} learns the result.
+     *
+     * @param isStandby whether the client can do without it. The server may then decline or close it for lack of
+     *     capacity, until the next request. This also applies to an idle connection that is open already
+     */
+    default void keepConnected(boolean isStandby) {}
+
+    /**
+     * Checks the credentials of this service's client against the current users, as its next request would.
+     *
+     * @return false only if they are certainly invalid
+     */
+    default CompletableFuture<Boolean> confirmLogin() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /**
      * The service for the requests of one client, for services that tell them apart.
      *

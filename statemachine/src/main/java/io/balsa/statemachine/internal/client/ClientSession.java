@@ -422,6 +422,15 @@ public final class ClientSession implements Session {
         sessions.present().endedWithItsCluster();
     }
 
+    /** Notes that the client is cut off from all servers, or has a connection again. Called in the loop. */
+    void noteContact(boolean hasContact) {
+        if (hasContact) {
+            sessions.present().liveness().reconnected();
+        } else {
+            sessions.present().liveness().cutOff();
+        }
+    }
+
     /** The state of this client, for the features that are not part of a {@link Session}. */
     public Engine engine() {
         return engine;

@@ -2,12 +2,14 @@ package io.balsa.statemachine.internal.client;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.ClientMachines;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.engine.Dispatcher;
+import io.balsa.raft.internal.client.engine.MemberPoller;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
@@ -22,6 +24,8 @@ import io.balsa.statemachine.session.SessionRuntime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Opens sessions over the network. */
@@ -35,17 +39,23 @@ public final class SessionConnector {
         ClientSession open(RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime);
     }
 
+    private record Members(ClientCluster cluster, boolean hasCredentials, Optional<MemberPoller.Standby> standby)
+            implements MemberPoller.Servers {
+        @Override
+        public CompletableFuture<Optional<NodeId>> identify(String address) {
+            return cluster.identify(address, hasCredentials);
+        }
+    }
+
     public static Session connect(String addresses, SessionOptions options) {
-        return connect(
-                addresses, options, ClientMachines::forClientOf, ClientSession::open, !options.opensInBackground());
+        return connect(addresses, options, ClientMachines::forClientOf, ClientSession::open, true);
     }
 
     /**
      * Opens a session as another machine would: with a clock and a network of its own. The test kit has such machines.
      */
     public static Session connect(String addresses, SessionOptions options, ClientMachine machine) {
-        return connect(
-                addresses, options, (servers, name) -> machine, ClientSession::open, !options.opensInBackground());
+        return connect(addresses, options, (servers, name) -> machine, ClientSession::open, true);
     }
 
     /** Sends nothing yet. */
@@ -58,12 +68,13 @@ public final class SessionConnector {
         return ClientSession.onDemand(client, closeClient, options, new SessionThreads(ClientMachine.here(), client));
     }
 
+    /** @param holdsSession false for a client that opens a session only on demand, and may never need one */
     private static ClientSession connect(
             String addresses,
             SessionOptions options,
             BiFunction<List<String>, String, ClientMachine> machineOf,
             Opening opening,
-            boolean mayBlock) {
+            boolean holdsSession) {
         StateMessages.requireProtobuf();
         List<HostAndPort> servers = Arrays.stream(addresses.split(",", -1))
                 .map(address -> HostAndPort.parse(address.strip()))
@@ -92,14 +103,23 @@ public final class SessionConnector {
                 .attemptTimeout(attemptTimeout(options))
                 .tracing(options.tracing())
                 .build();
+        CompletableFuture<ClientSession> opened = new CompletableFuture<>();
+        Optional<MemberPoller.Standby> standby = Optional.empty();
+        if (holdsSession) {
+            cluster.keepGreetings();
+            standby = Optional.of(new MemberPoller.Standby(cluster::hasGreeted, hasContact -> {
+                if (opened.isDone()) {
+                    opened.join().noteContact(hasContact);
+                }
+            }));
+        }
         Dispatcher.of(client)
-                .followMembers(address ->
-                        cluster.identify(address, options.credentials().isPresent()));
+                .followMembers(new Members(cluster, options.credentials().isPresent(), standby));
         Runnable closeClient = () -> {
             client.close();
             threads.close();
         };
-        if (mayBlock) {
+        if (holdsSession && !options.opensInBackground()) {
             try {
                 cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
             } catch (SeveralClustersException conflict) {
@@ -111,6 +131,7 @@ public final class SessionConnector {
         }
         ClientSession session = opening.open(client, closeClient, options, new SessionThreads(machine, client, timer));
         cluster.onChange(session::endedWithItsCluster);
+        opened.complete(session);
         return session;
     }
 

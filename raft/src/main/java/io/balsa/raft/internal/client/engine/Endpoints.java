@@ -4,6 +4,7 @@ import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.port.RaftService;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,6 +57,9 @@ public final class Endpoints {
 
     /** Addresses from hints at which the leader has not been found. They may belong to another cluster. */
     private final Set<String> unverified = new HashSet<>();
+
+    /** The servers to which {@link StandbyLinks} has no open connection. Each could cost a call a timeout. */
+    private final Set<String> unconnected = new HashSet<>();
 
     private boolean closed;
     /** Read by any thread. */
@@ -117,7 +121,17 @@ public final class Endpoints {
         learned = learned.stream().filter(other -> !other.equals(address)).toList();
         silent.remove(address);
         unverified.remove(address);
+        unconnected.remove(address);
         close(connected.remove(address));
+    }
+
+    /** Notes whether a connection to a server is open. The search for a leader begins with those that have one. */
+    void setConnected(String address, boolean isConnected) {
+        if (isConnected) {
+            unconnected.remove(address);
+        } else {
+            unconnected.add(address);
+        }
     }
 
     /** Notes any response of a server. */
@@ -134,13 +148,22 @@ public final class Endpoints {
 
     /** All other servers that this client knows or has connected to. */
     List<String> others(String address) {
-        Set<String> others = new LinkedHashSet<>(known);
-        others.addAll(connected.keySet());
-        others.removeAll(unverified);
-        others.addAll(members);
-        others.removeAll(retired);
-        others.remove(address);
-        return List.copyOf(others);
+        return all().stream().filter(other -> !other.equals(address)).toList();
+    }
+
+    /** The servers that this client knows or has connected to. */
+    List<String> all() {
+        Set<String> all = new LinkedHashSet<>(known);
+        all.addAll(connected.keySet());
+        all.removeAll(unverified);
+        all.addAll(members);
+        all.removeAll(retired);
+        return List.copyOf(all);
+    }
+
+    /** Whether a service is still the one for its address. */
+    boolean isServiceOf(String address, RaftService service) {
+        return service.equals(given.getOrDefault(address, connected.get(address)));
     }
 
     /** Notes the address of a server that leads, or is said to lead. */
@@ -313,6 +336,9 @@ public final class Endpoints {
             if (!candidates.contains(address)) {
                 candidates.add(address);
             }
+        }
+        if (needsLeader && !unconnected.isEmpty()) {
+            candidates.sort(Comparator.comparing(address -> !address.equals(first) && unconnected.contains(address)));
         }
         return withRetiredLast(candidates, first);
     }

@@ -79,7 +79,21 @@ public final class MemberPoller {
         default List<String> shared() {
             return List.of();
         }
+
+        /** Present if the client keeps a connection to each server. */
+        default Optional<Standby> standby() {
+            return Optional.empty();
+        }
     }
+
+    /**
+     * What a client with {@linkplain StandbyLinks standby connections} provides. Neither function may block.
+     *
+     * @param isGreeted whether a connection to an address is open already, and only lacks the login
+     * @param onContact runs in the loop. It gets false when the client has no connection and a new attempt at each
+     *     address has failed, and true when it has a connection again
+     */
+    public record Standby(Predicate<String> isGreeted, Consumer<Boolean> onContact) {}
 
     private final Dispatcher dispatcher;
     private final Endpoints endpoints;
@@ -109,6 +123,9 @@ public final class MemberPoller {
     /** Whether a failure has caused a poll since the last tick. */
     private boolean hasPolledEarly;
 
+    /** Null unless the client keeps a connection to each server. It does so once it is used. */
+    private final StandbyLinks standby;
+
     private long polls;
     private int probeRounds;
     private long nextProbeNanos;
@@ -123,13 +140,25 @@ public final class MemberPoller {
         this.random = random;
         this.members = new LearnedMembers(endpoints.configured());
         this.offset = random.nextInt(Integer.MAX_VALUE);
+        this.standby = servers.standby()
+                .map(client -> new StandbyLinks(dispatcher, client, random))
+                .orElse(null);
         endpoints.setShared(servers::shared);
     }
 
     /** Forgets the probes in flight, and schedules the next poll unless the client is closed. */
     void reset() {
         probing.clear();
+        if (standby != null) {
+            standby.reset();
+        }
         scheduleTick();
+    }
+
+    private void updateStandby() {
+        if (standby != null && isUsed) {
+            standby.update();
+        }
     }
 
     /** Notes a successful call. A server that is new to the client suggests a membership change, so it is polled at once. */
@@ -158,6 +187,7 @@ public final class MemberPoller {
         if (isOpen() && !isDenied) {
             poll();
             probe();
+            updateStandby();
         }
     }
 
@@ -175,6 +205,9 @@ public final class MemberPoller {
                 hasPolledEarly = false;
                 refresh();
                 probeBypassed();
+                if (standby != null) {
+                    standby.offerIdle(source);
+                }
             });
         }
     }
@@ -336,6 +369,7 @@ public final class MemberPoller {
             endpoints.reached(address);
         }
         publish(List.of());
+        updateStandby();
     }
 
     /** @param handler gets null if the future fails */

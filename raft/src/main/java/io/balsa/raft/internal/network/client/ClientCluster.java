@@ -34,7 +34,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A client may name its cluster, and then rejects all others. Otherwise {@link ClusterChoice} chooses for it, since
  * its addresses may lead to several: old nodes come back after a recovery, or another environment reuses an address.
  * For that, this class asks all servers in a round: before the first request, every minute, and when a connection meets
- * another cluster.
+ * another cluster. The client of a session {@linkplain #keepGreetings keeps} the connections of its first round, and
+ * needs no further round while its commands are applied.
  *
  * <p>An address that a server has named may mean something else in the client's network, or be reused later, and clusters often share an ID. So
  * each server lists its own data directory and those of its peers. At such an address, the list must overlap with those of the servers that the
@@ -85,7 +86,14 @@ public final class ClientCluster {
     private volatile HostAndPort lastLeader;
     /** Whether a command has been applied since the last round. */
     private volatile boolean hasApplied;
+
+    private volatile boolean keepsGreetings;
+    /** Whether a connection has met another cluster since the last round. */
+    private volatile boolean hasMetOther;
     // Guarded by this.
+    /** The greetings whose connections nobody has taken yet. */
+    private final Map<HostAndPort, Greeting> kept = new HashMap<>();
+
     private final ClusterChoice choice = new ClusterChoice();
     /**
      * The learned addresses that were accepted last. The given ones may all be outdated while the cluster is healthy.
@@ -144,6 +152,49 @@ public final class ClientCluster {
         onChange = action;
     }
 
+    /** Lets the client log in on the connections of its greetings. Call it before the first request. */
+    public void keepGreetings() {
+        keepsGreetings = true;
+    }
+
+    /** Whether a connection to this address needs no further handshake of TLS. */
+    public synchronized boolean hasGreeted(String address) {
+        Greeting greeting = kept.get(HostAndPort.parse(address));
+        return greeting != null && greeting.isUsable();
+    }
+
+    /** Removes the greeting that was kept for an address. */
+    synchronized Optional<Greeting> takeGreeting(HostAndPort address) {
+        return Optional.ofNullable(kept.remove(address)).filter(Greeting::isUsable);
+    }
+
+    /** @param mayKeep whether the client is about to connect there */
+    private CompletableFuture<Optional<Handshake.Welcome>> greet(HostAndPort address, boolean mayKeep) {
+        synchronized (this) {
+            kept.values().removeIf(greeting -> !greeting.isUsable());
+            if (mayKeep && keepsGreetings && !kept.containsKey(address) && !isConnectedTo(address)) {
+                Greeting greeting = Greeting.begin(address, limits, tls, threads, true);
+                kept.put(address, greeting);
+                return greeting.answer();
+            }
+        }
+        return Greeting.send(address, limits, tls, threads);
+    }
+
+    private synchronized boolean isConnectedTo(HostAndPort address) {
+        return connections.keySet().stream()
+                .anyMatch(connection -> connection.address().equals(address));
+    }
+
+    /** Whether the client may have no other way to its cluster than one address. */
+    boolean hasFewerThanTwoAddresses() {
+        return given.size() < 2;
+    }
+
+    synchronized boolean hasConnection() {
+        return !connections.isEmpty();
+    }
+
     /** The cluster that the client named; empty if it named none. */
     String wantedId() {
         return wantedId;
@@ -197,7 +248,14 @@ public final class ClientCluster {
     /** Asks the servers once more if the last time is long ago. */
     void meetAgain() {
         long pauseNanos = TimeUnit.MILLISECONDS.toNanos(KEEP_ALIVES_BETWEEN_ROUNDS * limits.keepAliveMillis());
-        if (addresses.size() > 1 && System.nanoTime() - lastRoundNanos >= pauseNanos) {
+        if (addresses.size() < 2 || System.nanoTime() - lastRoundNanos < pauseNanos) {
+            return;
+        }
+        if (keepsGreetings && hasApplied && !hasMetOther) {
+            // A client never leaves a cluster that has a leader, and its standby connections would meet any other one.
+            lastRoundNanos = System.nanoTime();
+            hasApplied = false;
+        } else {
             meet();
         }
     }
@@ -218,7 +276,9 @@ public final class ClientCluster {
     private void startRound(List<Server> known) {
         lastRoundNanos = System.nanoTime();
         Map<HostAndPort, CompletableFuture<Optional<Handshake.Welcome>>> responses = new LinkedHashMap<>();
-        toAsk().forEach(address -> responses.put(address, Greeting.send(address, limits, tls, threads)));
+        hasMetOther = false;
+        boolean isFirst = !firstRound.isDone();
+        toAsk().forEach(address -> responses.put(address, greet(address, isFirst)));
         CompletableFuture<Void> over =
                 CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new));
         long maxMillis = Math.min(MAX_ROUND_MILLIS, Math.max(1, limits.requestTimeoutMillis() / 4));
@@ -326,6 +386,7 @@ public final class ClientCluster {
             isLater = choice.isLater(server);
             mayChange = isLater || !isConnected();
         }
+        hasMetOther = true;
         if (mayChange) {
             meet(isLater ? List.of(server) : List.of());
         }
@@ -374,7 +435,7 @@ public final class ClientCluster {
         CompletableFuture<Optional<Handshake.Welcome>> greeting = probeLookups
                 .add(() -> threads.resolve(server.host()))
                 .thenCompose(hosts -> !hasCredentials || Arrays.stream(hosts).allMatch(tls::isSecretTo)
-                        ? Greeting.send(server, limits, tls, threads)
+                        ? greet(server, true)
                         : CompletableFuture.completedFuture(Optional.empty()));
         return greeting.thenApply(response -> {
             Handshake.Welcome welcome = response.filter(there -> !isStranger(there))

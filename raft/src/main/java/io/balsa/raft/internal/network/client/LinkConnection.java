@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.network.client;
 
+import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.port.ClientResponse;
 
 /**
@@ -17,12 +18,30 @@ public interface LinkConnection {
      */
     void ping(long endedWatch);
 
+    /** Writes a ping that lets the server close the connection for lack of capacity, until the next request. */
+    default void pingAsStandby() {
+        ping(0);
+    }
+
     void flush();
 
     void close();
 
     /** Whether two open connections of a link end at one server. Behind a load balancer they may not. */
     boolean hasServerOf(LinkConnection other);
+
+    /** Why it could not be opened. Valid from {@link Events#failed} on. */
+    default LinkObserver.Failure failure() {
+        return LinkObserver.Failure.UNREACHABLE;
+    }
+
+    /**
+     * Whether an {@linkplain Events#overdue overdue} handshake may never end, and the client can't afford to find out.
+     * The link then tries another connection beside it.
+     */
+    default boolean needsAlternative() {
+        return true;
+    }
 
     /** Opens connections to one server. */
     @FunctionalInterface
@@ -38,12 +57,23 @@ public interface LinkConnection {
         default boolean wantsReconnectAfter(ClientResponse response) {
             return false;
         }
+
+        /** The number of IP addresses that attempts use in turn. */
+        default int hosts() {
+            return 1;
+        }
     }
 
     /** What happens to a connection. */
     interface Events {
         /** The server has accepted the handshake. */
         void opened();
+
+        /** The handshake takes longer than requests should wait. It goes on unless the link closes the connection. */
+        void overdue(String reason);
+
+        /** Whether the link keeps its connection only for a failover. */
+        boolean isStandby();
 
         /** Bytes have arrived, perhaps only a part of a frame. */
         void received(int bytes);

@@ -10,6 +10,7 @@ import io.balsa.raft.internal.network.wire.ProtocolVersions;
 import io.balsa.raft.internal.network.wire.ServerKind;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.internal.port.LinkStatus;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
@@ -42,7 +43,9 @@ public final class NettyRaftService implements RaftConnection {
     /** Replaced while holding the lock of this object. */
     private volatile Way way;
 
+    // Guarded by this.
     private boolean isClosed;
+    private LinkObserver observer = LinkObserver.NONE;
 
     /** A link and its event loop. After a failure in this process, their state is unknown, and new ones take their place. */
     private record Way(ServerDialer dialer, ServerLink link) {}
@@ -239,6 +242,7 @@ public final class NettyRaftService implements RaftConnection {
         synchronized (this) {
             if (way == failed && !isClosed) {
                 way = newWay.get();
+                way.link.observeLink(observer);
             }
         }
         failed.link.close();
@@ -287,6 +291,17 @@ public final class NettyRaftService implements RaftConnection {
     @Override
     public LinkStatus linkStatus() {
         return way.link.linkStatus();
+    }
+
+    @Override
+    public synchronized void observeLink(LinkObserver newObserver) {
+        observer = newObserver;
+        way.link.observeLink(newObserver);
+    }
+
+    @Override
+    public void keepConnected(boolean isStandby) {
+        way.link.keepConnected(isStandby);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.balsa.raft.internal.network.wire.Scratch;
 import io.balsa.raft.internal.network.wire.ServerKind;
 import io.balsa.raft.internal.network.wire.SmallFrames;
 import io.balsa.raft.internal.peers.HostAndPort;
+import io.balsa.raft.internal.port.LinkObserver.Failure;
 import io.balsa.raft.port.ClientResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -34,6 +35,7 @@ import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One TCP connection of a client to a server: the handshake, then frames in both directions. {@link ServerLink} decides what is sent, and
@@ -71,6 +73,14 @@ final class ServerConnection implements LinkConnection {
     private String selectedGroup = "";
     private boolean isOver;
 
+    /** Null unless requests wait for the handshake. */
+    private Runnable cancelOverdue;
+
+    /** Whether the other end has sent anything. It is then no proxy without a server behind it. */
+    private boolean hasHeard;
+
+    private Failure whyFailed = Failure.UNREACHABLE;
+
     ServerConnection(ServerDialer dialer, Events events, boolean isSpare) {
         this.dialer = dialer;
         this.address = dialer.address;
@@ -82,6 +92,21 @@ final class ServerConnection implements LinkConnection {
     /** The response of the server to the handshake; empty before it. Called on any thread. */
     Optional<Handshake.Welcome> server() {
         return server;
+    }
+
+    HostAndPort address() {
+        return address;
+    }
+
+    @Override
+    public Failure failure() {
+        return whyFailed;
+    }
+
+    @Override
+    public boolean needsAlternative() {
+        // Behind a load balancer, the next connection may reach another node.
+        return dialer.cluster.hasFewerThanTwoAddresses() || !(hasHeard || dialer.cluster.hasConnection());
     }
 
     @Override
@@ -112,9 +137,16 @@ final class ServerConnection implements LinkConnection {
 
     @Override
     public void ping(long endedWatch) {
-        batch().add(ClientRequestFrame.newBuilder()
-                .setKeepAlive(ClientRequestFrame.KeepAlive.newBuilder().setEndedWatch(endedWatch))
-                .build());
+        ping(ClientRequestFrame.KeepAlive.newBuilder().setEndedWatch(endedWatch));
+    }
+
+    @Override
+    public void pingAsStandby() {
+        ping(ClientRequestFrame.KeepAlive.newBuilder().setStandby(true));
+    }
+
+    private void ping(ClientRequestFrame.KeepAlive.Builder ping) {
+        batch().add(ClientRequestFrame.newBuilder().setKeepAlive(ping).build());
     }
 
     private FrameBatch batch() {
@@ -157,6 +189,7 @@ final class ServerConnection implements LinkConnection {
     @Override
     public void close() {
         isOver = true;
+        stopWaiting();
         dropBatch();
         if (channel != null) {
             channel.close();
@@ -169,17 +202,23 @@ final class ServerConnection implements LinkConnection {
     }
 
     private void failed(String reason, long retryMillis) {
-        end(target.equals(address) ? reason : "it takes clients at " + target + ": " + reason, retryMillis, false);
+        end(withTarget(reason), retryMillis, false);
+    }
+
+    private String withTarget(String reason) {
+        return target.equals(address) ? reason : "it takes clients at " + target + ": " + reason;
     }
 
     /** Another attempt would have the same end, so all requests end with the reason. It needs no line in the log beside them. */
     private void denied(String reason) {
+        whyFailed = Failure.REJECTED;
         end(reason, DENIED_MILLIS, true);
     }
 
     private void end(String reason, long retryMillis, boolean isDenied) {
         if (!isOver) {
             isOver = true;
+            stopWaiting();
             events.failed(reason, retryMillis, isDenied);
         }
     }
@@ -190,22 +229,104 @@ final class ServerConnection implements LinkConnection {
         target = to;
         dialer.cluster
                 .met()
-                .thenCompose(met -> dialer.threads.resolve(to.host()))
-                .whenComplete((addresses, failure) -> dialer.execute(() -> {
-                    if (failure != null) {
-                        failed(ConnectFailure.ofUnknownHost(to.host()), limits.retryMillis());
-                    } else if (!isOver) {
-                        connect(
-                                new InetSocketAddress(dialer.choose(addresses), to.port()),
-                                dialer.credentials.isPresent() && dialer.cluster.needsGreeting(address));
+                .thenRun(() -> dialer.execute(() -> {
+                    if (!isOver) {
+                        dialer.cluster.takeGreeting(to).ifPresentOrElse(this::continueAfter, this::dial);
                     }
                 }));
     }
 
-    /** @param isGreeting whether to check the server's cluster first, on a connection without credentials */
-    private void connect(InetSocketAddress resolved, boolean isGreeting) {
+    /** Logs in on the connection of a greeting, which saves a handshake of TLS. */
+    private void continueAfter(Greeting greeting) {
+        startWaiting();
+        greeting.answer()
+                .thenAccept(welcome -> dialer.execute(() -> {
+                    Optional<ChannelHandlerContext> kept = greeting.take(dialer.loop);
+                    if (kept.isEmpty()) {
+                        stopWaiting();
+                        dial();
+                    } else if (isOver
+                            || !maySendCredentialsTo(
+                                    (InetSocketAddress) kept.get().channel().remoteAddress())) {
+                        kept.get().close();
+                    } else {
+                        channel = kept.get().channel();
+                        hasHeard = true;
+                        ChannelHandler login = new HandshakeOutcome(
+                                        channel, (InetSocketAddress) channel.remoteAddress())
+                                .onWelcome(kept.get(), welcome.orElseThrow());
+                        if (login == null) {
+                            channel.close();
+                        } else {
+                            channel.pipeline().replace(kept.get().handler(), null, login);
+                        }
+                    }
+                }));
+    }
+
+    private void dial() {
+        HostAndPort to = target;
+        dialer.threads
+                .resolve(to.host())
+                .whenComplete((addresses, unknown) -> dialer.execute(() -> {
+                    if (unknown != null) {
+                        failed(ConnectFailure.ofUnknownHost(to.host()), limits.retryMillis());
+                    } else if (!isOver) {
+                        // Only the reply to a greeting tells whether the server lets a standby connection yield to
+                        // others.
+                        connect(
+                                new InetSocketAddress(dialer.choose(addresses), to.port()),
+                                events.isStandby()
+                                        || (dialer.credentials.isPresent() && dialer.cluster.needsGreeting(address)));
+                    }
+                }));
+    }
+
+    /** Denies the requests if not. */
+    private boolean maySendCredentialsTo(InetSocketAddress resolved) {
         if (dialer.credentials.isPresent() && !dialer.tls.isSecretTo(resolved.getAddress())) {
             denied(DeniedClient.inPlainText(address, dialer.credentials.get()));
+            return false;
+        }
+        return true;
+    }
+
+    /** Starts the time for which requests wait for the handshake. */
+    private void startWaiting() {
+        stopWaiting();
+        long millis = dialer.handshakeTimeoutMillis();
+        cancelOverdue = dialer.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+            dialer.noteSlowHandshake();
+            startWaiting();
+            String text = HandshakeDialer.slowAfter(millis);
+            logRefusal(HandshakeDialer.SLOW, text);
+            events.overdue(withTarget(text));
+        });
+    }
+
+    private void stopWaiting() {
+        if (cancelOverdue != null) {
+            cancelOverdue.run();
+            cancelOverdue = null;
+        }
+    }
+
+    private void logRefusal(String reason, String text) {
+        if (isSpare || events.isStandby()) {
+            return;
+        }
+        String line = "can't use " + address + ": " + text;
+        if (HandshakeDialer.isTransient(reason)) {
+            dialer.refusals.warnIfRecurring(address.toString(), reason, line);
+        } else {
+            dialer.refusals.warn(address.toString(), reason, line);
+        }
+    }
+
+    /** @param isGreeting whether to check the server's cluster first, on a connection without credentials */
+    private void connect(InetSocketAddress resolved, boolean isGreeting) {
+        stopWaiting();
+        if (!maySendCredentialsTo(resolved)) {
             return;
         }
         ChannelFuture connected = Dialer.connect(
@@ -217,6 +338,8 @@ final class ServerConnection implements LinkConnection {
         connected.addListener(done -> {
             if (!done.isSuccess()) {
                 failed(ConnectFailure.of(done.cause(), limits.connectTimeoutMillis()), limits.retryMillis());
+            } else if (!isOver) {
+                startWaiting();
             }
         });
     }
@@ -227,12 +350,24 @@ final class ServerConnection implements LinkConnection {
                 dialer.tls,
                 target.host(),
                 3 * limits.keepAliveMillis(),
-                new HandshakeDialer(
-                        isGreeting ? Greeting.hello(dialer.versions) : dialer.hello,
-                        dialer.versions,
-                        limits.maxFrameBytes(),
-                        dialer.handshakeTimeoutMillis(),
+                handshake(
+                        isGreeting ? Greeting.hello(dialer.versions, true) : dialer.hello,
                         new HandshakeOutcome(newChannel, isGreeting ? resolved : null)));
+        newChannel.pipeline().addFirst(new FirstBytes());
+    }
+
+    private HandshakeDialer handshake(Hello hello, HandshakeOutcome outcome) {
+        long timeoutMillis = Math.max(limits.queuedHandshakeMillis(), dialer.handshakeTimeoutMillis());
+        return new HandshakeDialer(hello, dialer.versions, limits.maxFrameBytes(), timeoutMillis, outcome);
+    }
+
+    private final class FirstBytes extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            hasHeard = true;
+            context.pipeline().remove(this);
+            context.fireChannelRead(message);
+        }
     }
 
     private final class HandshakeOutcome implements HandshakeDialer.Outcome {
@@ -267,18 +402,34 @@ final class ServerConnection implements LinkConnection {
                 return null;
             }
             if (greeted != null) {
-                if (isCurrent()) {
-                    connect(greeted, false);
-                }
-                return null;
+                return isCurrent() ? afterGreeting(welcome) : null;
             }
+            stopWaiting();
             dialer.cluster.accept(welcome);
             server = Optional.of(welcome);
             dialer.welcomed(welcome);
             return new ResponseHandler();
         }
 
+        /** The handler of the login if it follows on this connection; otherwise null. */
+        private ChannelHandler afterGreeting(Handshake.Welcome welcome) {
+            if (welcome.reply().getAwaitsLogin()) {
+                startWaiting();
+                Hello login =
+                        dialer.hello.toBuilder().setStandby(events.isStandby()).build();
+                return handshake(login, new HandshakeOutcome(dialled, null)).afterGreeting();
+            }
+            if (events.isStandby()) {
+                whyFailed = Failure.NO_STANDBY;
+                failed("it keeps no standby connection", 0);
+            } else {
+                connect(greeted, false);
+            }
+            return null;
+        }
+
         private void onOtherCluster(String text) {
+            whyFailed = Failure.REJECTED;
             if (dialer.cluster.isChosen()) {
                 // The choice has its own line in the log, with the nodes of both clusters.
                 failed(text, OTHER_CLUSTER_MILLIS);
@@ -296,6 +447,7 @@ final class ServerConnection implements LinkConnection {
                 }
                 portForClients(reply).ifPresent(named -> {
                     channel = null;
+                    stopWaiting();
                     connect(named);
                 });
             } else if (reply.getVerdict() == HelloReply.Verdict.WRONG_CREDENTIALS) {
@@ -326,14 +478,10 @@ final class ServerConnection implements LinkConnection {
             if (reason.equals(HandshakeDialer.SLOW)) {
                 dialer.noteSlowHandshake();
             }
-            if (!isSpare) {
-                String line = "can't use " + address + ": " + text;
-                if (HandshakeDialer.isTransient(reason)) {
-                    dialer.refusals.warnIfRecurring(address.toString(), reason, line);
-                } else {
-                    dialer.refusals.warn(address.toString(), reason, line);
-                }
+            if (!HandshakeDialer.isTransient(reason) && !reason.equals(HelloReply.Verdict.UNKNOWN_USER.name())) {
+                whyFailed = Failure.REJECTED;
             }
+            logRefusal(reason, text);
             boolean isFull = reason.equals(HelloReply.Verdict.TOO_MANY_CLIENTS.name());
             failed(text, isFull ? SERVER_FULL_MILLIS : limits.retryMillis());
         }

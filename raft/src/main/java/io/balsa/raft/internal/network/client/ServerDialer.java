@@ -39,6 +39,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
     final RefusalLog refusals = new RefusalLog(LOG);
     private volatile Optional<Handshake.Welcome> server = Optional.empty();
     private int attempts;
+    private int hosts = 1;
     private boolean wasHandshakeSlow;
     private Runnable onFailure = () -> {};
     /** Null if the client has other addresses to try. */
@@ -119,7 +120,13 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
 
     /** Each attempt uses another address of a host name, since the server may not listen on all of them. */
     InetAddress choose(InetAddress[] ofHost) {
+        hosts = ofHost.length;
         return ofHost[Math.floorMod(attempts++, ofHost.length)];
+    }
+
+    @Override
+    public int hosts() {
+        return hosts;
     }
 
     /** The response of the server to the last handshake; empty before the first. Called on any thread. */
@@ -137,10 +144,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
         wasHandshakeSlow = true;
     }
 
-    /**
-     * Doubled after a timeout. A slow server works through abandoned handshakes too, so if all clients gave up early
-     * again and again, none would get through.
-     */
+    /** How long requests wait for a handshake. Doubled after a timeout, since the server is then known to be slow. */
     long handshakeTimeoutMillis() {
         long millis = limits.handshakeTimeoutMillis();
         return wasHandshakeSlow ? Math.max(millis, 2 * millis) : millis;

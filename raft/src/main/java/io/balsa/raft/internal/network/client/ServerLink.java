@@ -4,6 +4,7 @@ import io.balsa.raft.internal.base.heap.CoalescedTask;
 import io.balsa.raft.internal.network.client.PendingRequest.Copy;
 import io.balsa.raft.internal.network.wire.ClientCodec;
 import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.internal.port.LinkStatus;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.Watcher;
@@ -30,6 +31,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *       server is paused or unreachable, and closing the first connection would only lose the responses that may still come.
  * </ul>
  *
+ * <p>A handshake that is overdue releases its requests, but goes on. It probably waits in a queue of the server, where
+ * a new one would come last.
+ *
  * <p>The methods of {@link RaftService} are thread-safe. Everything else runs on the loop.
  */
 public final class ServerLink implements RaftService {
@@ -41,6 +45,9 @@ public final class ServerLink implements RaftService {
 
     /** The spare is opened when the link has been slow for this many ticks, and closed when it has been clear for {@link LinkTimes#TICKS}. */
     private static final int SLOW_TICKS = 2;
+
+    /** A standby connection pings after this many keep-alive intervals, well within the idle timeouts of servers. */
+    private static final int STANDBY_KEEP_ALIVES = 3;
 
     private static final String CLOSED = "the connection is closed";
     private static final String CONNECTING = "not connected yet";
@@ -74,6 +81,17 @@ public final class ServerLink implements RaftService {
     private Lane main;
 
     private Lane spare;
+    /** A connection whose handshake is overdue, and for which no request waits; null if there is none. */
+    private Lane queued;
+
+    private LinkObserver observer = LinkObserver.NONE;
+    /** Whether the observer knows of an open connection. */
+    private boolean isReportedOpen;
+    /** Whether the connection is kept only for a failover. The next request ends that. */
+    private boolean isStandby;
+    /** Whether a request has come since the client last offered the connection as a standby. */
+    private boolean wasUsed;
+
     private boolean isDenied;
     private long retryNanos;
     private long spareRetryNanos;
@@ -159,6 +177,32 @@ public final class ServerLink implements RaftService {
         return status;
     }
 
+    @Override
+    public void observeLink(LinkObserver newObserver) {
+        loop.execute(() -> {
+            observer = newObserver;
+            isReportedOpen = false;
+            reportOpen();
+        });
+    }
+
+    @Override
+    public void keepConnected(boolean asStandby) {
+        loop.execute(() -> {
+            if (isClosed) {
+                return;
+            }
+            if (main == null && queued == null) {
+                isStandby = asStandby;
+                dial();
+            } else if (!asStandby) {
+                isStandby &= isOpen(main);
+            } else if (isOpen(main)) {
+                offerAsStandby();
+            }
+        });
+    }
+
     /** Rejects all further requests. {@link #close} must follow. */
     void rejectRequests() {
         isClosed = true;
@@ -206,6 +250,8 @@ public final class ServerLink implements RaftService {
             return;
         }
         idleKeepAlives = 0;
+        isStandby = false;
+        wasUsed = true;
         pending.add(request);
         if (request.watcher() != Watcher.NONE) {
             request.watcher().whenEnded(() -> loop.execute(() -> endWatch(request)));
@@ -216,9 +262,40 @@ public final class ServerLink implements RaftService {
         }
         backlog.put(request.id(), request);
         if (main == null) {
-            isDenied = false;
-            whyNotSent = whyNotSent.equals(QUEUED) ? CONNECTING : whyNotSent;
+            dial();
+        }
+    }
+
+    private void dial() {
+        isDenied = false;
+        whyNotSent = whyNotSent.equals(QUEUED) ? CONNECTING : whyNotSent;
+        if (queued == null || queued.connection.needsAlternative()) {
             main = new Lane(false);
+        } else {
+            main = queued;
+            queued = null;
+        }
+    }
+
+    /** Tells the server that it may close the connection, if no request has come since the last offer. */
+    private void offerAsStandby() {
+        if (!isStandby && !wasUsed && pending.isEmpty()) {
+            isStandby = true;
+            main.ping(0);
+            main.connection.flush();
+            tickSoon();
+        }
+        wasUsed = false;
+    }
+
+    private void reportOpen() {
+        if (isOpen(main) != isReportedOpen) {
+            isReportedOpen = !isReportedOpen;
+            if (isReportedOpen) {
+                observer.opened();
+            } else {
+                observer.closed();
+            }
         }
     }
 
@@ -435,7 +512,7 @@ public final class ServerLink implements RaftService {
             monitor.allAnswered();
         }
         long interval = isIdle ? times.keepAliveNanos : monitor.probeIntervalNanos(times.probeNanos);
-        long untilPing = interval - monitor.nanosSincePing(now);
+        long untilPing = (isStandby ? STANDBY_KEEP_ALIVES * interval : interval) - monitor.nanosSincePing(now);
         if (untilPing <= 0 && isIdle && closesWhenIdle && idleKeepAlives++ == MAX_IDLE_KEEP_ALIVES) {
             closeSpare();
             loseMain(CLOSED);
@@ -463,6 +540,17 @@ public final class ServerLink implements RaftService {
     /** Closes the first connection, and fails its requests. The spare takes its place, with the copies that it carries. */
     private void loseMain(String reason) {
         main.connection.close();
+        releaseMain(reason);
+    }
+
+    private void closeQueued() {
+        if (queued != null) {
+            queued.connection.close();
+            queued = null;
+        }
+    }
+
+    private void releaseMain(String reason) {
         main = spare;
         spare = null;
         probe = 0;
@@ -482,12 +570,14 @@ public final class ServerLink implements RaftService {
         if (isOpen(main)) {
             tickSoon();
         }
+        reportOpen();
     }
 
     /** Closes the connections, and completes the requests that still wait. Called on the loop. */
     public void close() {
         isClosed = true;
         closeSpare();
+        closeQueued();
         if (main != null) {
             loseMain("the connection was closed by this side");
         }
@@ -526,20 +616,54 @@ public final class ServerLink implements RaftService {
         }
 
         long ping(long endedWatch) {
-            connection.ping(endedWatch);
+            if (isStandby) {
+                connection.pingAsStandby();
+            } else {
+                connection.ping(endedWatch);
+            }
             return monitor.pinged();
         }
 
         @Override
         public void opened() {
             monitor = new LinkMonitor(loop, times.tickNanos, times.silenceNanos);
+            if (this == queued) {
+                // The alternative has not opened, or it would have closed this connection.
+                if (main != null) {
+                    main.connection.close();
+                }
+                main = this;
+                queued = null;
+                isDenied = false;
+            }
             if (this == main) {
+                closeQueued();
                 whyNotSent = QUEUED;
                 sendBacklog(true);
                 tickSoon();
+                reportOpen();
             } else if (this == spare) {
                 useSpare(loop.nanoTime());
             }
+        }
+
+        @Override
+        public void overdue(String reason) {
+            if (this == main && queued == null) {
+                queued = this;
+                whyNotSent = reason;
+                retryNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.retryMillis());
+                releaseMain(reason);
+            } else if (this == spare && !connection.needsAlternative()) {
+                spareFailure = reason;
+            } else if (this != queued) {
+                end(reason, limits.retryMillis(), false);
+            }
+        }
+
+        @Override
+        public boolean isStandby() {
+            return isStandby;
         }
 
         @Override
@@ -571,8 +695,18 @@ public final class ServerLink implements RaftService {
 
         @Override
         public void failed(String reason, long retryMillis, boolean isUserDenied) {
+            boolean wasAwaited = monitor == null && (this == main || (this == queued && main == null));
+            end(reason, retryMillis, isUserDenied);
+            if (wasAwaited) {
+                observer.failed(connection.failure(), dialer.hosts());
+            }
+        }
+
+        private void end(String reason, long retryMillis, boolean isUserDenied) {
             long delayNanos = TimeUnit.MILLISECONDS.toNanos(retryMillis);
-            if (this == spare) {
+            if (this == queued) {
+                closeQueued();
+            } else if (this == spare) {
                 spareFailure = reason;
                 spareRetryNanos = loop.nanoTime() + Math.max(delayNanos, times.silenceNanos / 2);
                 closeSpare();

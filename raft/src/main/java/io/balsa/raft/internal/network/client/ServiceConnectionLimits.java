@@ -10,7 +10,7 @@ import io.balsa.raft.internal.network.wire.Handshake;
  * @param requestTimeoutMillis a request without a response ends after this time; a read after this time and its own timeout. The time in
  *     which a slow link moves data does not count
  * @param connectTimeoutMillis an attempt to connect ends after this time
- * @param handshakeTimeoutMillis the server must answer the handshake within this time
+ * @param handshakeTimeoutMillis requests wait for a handshake for this time; see {@link #queuedHandshakeMillis}
  * @param keepAliveMillis the time between two keep-alives. A connection closes when nothing arrives for three times this time
  * @param retryMillis for this time after a failed attempt to connect, requests fail at once
  * @param purpose decides which limit of connections the server applies
@@ -36,6 +36,9 @@ public record ServiceConnectionLimits(
 
     /** A busy server may take this long. */
     private static final long SHORTEST_HANDSHAKE_MILLIS = 1_000;
+
+    /** A server keeps a handshake in its queues for this long. */
+    private static final long QUEUED_HANDSHAKE_MILLIS = 20_000;
 
     public ServiceConnectionLimits {
         if (maxFrameBytes < Handshake.MAX_FRAME_BYTES) {
@@ -88,6 +91,11 @@ public record ServiceConnectionLimits(
                 retryMillis,
                 ClientPurpose.APPLICATION,
                 MAX_REPLACE_MILLIS);
+    }
+
+    /** How long a handshake goes on after its requests have moved to other servers. A new one would queue behind it. */
+    long queuedHandshakeMillis() {
+        return Math.max(handshakeTimeoutMillis, QUEUED_HANDSHAKE_MILLIS);
     }
 
     /**

@@ -102,6 +102,7 @@ final class ConnectionSlots {
                 context.fireChannelRead(message);
             } else {
                 held.add(message);
+                HandshakeQueues.enter(channel);
                 channel.config().setAutoRead(false);
             }
         }
@@ -110,6 +111,7 @@ final class ConnectionSlots {
             if (channel.isOpen()) {
                 List<Object> messages = List.copyOf(held);
                 held.clear();
+                HandshakeQueues.leave(channel);
                 channel.pipeline().remove(this);
                 // First, since the handshake may stop the reads again.
                 channel.config().setAutoRead(true);

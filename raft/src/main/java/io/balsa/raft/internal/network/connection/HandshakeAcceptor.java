@@ -24,7 +24,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The handshake at the end that accepts the connection: it waits for a Hello, and accepts or refuses it. While the gate decides, nothing more
- * is read from the connection. The time limit counts for the Hello and the decision together.
+ * is read from the connection. A greeting may be followed by a second Hello, with which its client logs in.
+ *
+ * <p>The time limit does not count the time in which the handshake waits for this node. A client that was disconnected
+ * then would only queue again, and the work for it would be lost.
  */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -44,7 +47,8 @@ public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf
      *
      * @param peer the other side, for the log: a node id or a host
      * @param reply is sent to the other side
-     * @param handler receives the frames after the handshake; null if the connection closes after the reply
+     * @param handler receives the frames after the handshake; null if the connection closes after the reply, or if
+     *     that awaits a login
      * @param maxFrameBytes the largest of these frames
      * @param isTransient whether a membership change or a rejoin also causes this rejection for a while
      */
@@ -63,12 +67,23 @@ public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf
     static final AttributeKey<PeerCertificate> CERTIFICATE =
             AttributeKey.valueOf(HandshakeAcceptor.class, "certificate");
 
+    /** The time limit is measured in this many checks. */
+    private static final int CHECKS = 5;
+
+    /** A handshake waits for this node for at most so many time limits, enough for a full queue of passwords. */
+    private static final int MAX_QUEUED_LIMITS = 4;
+
     private final Gate gate;
     private final RefusalLog refusals;
     private final String port;
     private final long timeoutMillis;
     private ScheduledFuture<?> deadline;
+    /** The checks that have found the handshake waiting for the other side, and for this node. */
+    private int silentChecks;
+
+    private int queuedChecks;
     private boolean isDeciding;
+    private boolean isGreeted;
     private boolean refused;
     /** Why this connection is refused whatever it asks for; empty if the gate decides. */
     private String refusal = "";
@@ -92,15 +107,38 @@ public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
+        scheduleCheck(context);
+    }
+
+    private void scheduleCheck(ChannelHandlerContext context) {
         deadline = context.executor()
                 .schedule(
-                        () -> refuse(
-                                context,
-                                "SLOW",
-                                (isDeciding ? "its user was not checked within " : "it sent no handshake within ")
-                                        + timeoutMillis + " ms"),
-                        timeoutMillis,
-                        TimeUnit.MILLISECONDS);
+                        () -> check(context),
+                        TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / CHECKS,
+                        TimeUnit.NANOSECONDS);
+    }
+
+    private void check(ChannelHandlerContext context) {
+        if (context.isRemoved()) {
+            return;
+        }
+        boolean isQueued = !refused && (isDeciding || HandshakeQueues.holds(context.channel()));
+        if (isQueued && ++queuedChecks >= MAX_QUEUED_LIMITS * CHECKS) {
+            refuse(
+                    context,
+                    "SLOW",
+                    (isDeciding ? "its user was not checked within " : "its handshake was not served within ")
+                            + MAX_QUEUED_LIMITS * timeoutMillis + " ms");
+        } else if (!isQueued && ++silentChecks >= CHECKS) {
+            if (isGreeted) {
+                // A client need not log in after its greeting, so this deserves no warning.
+                context.close();
+            } else {
+                refuse(context, "SLOW", "it sent no handshake within " + timeoutMillis + " ms");
+            }
+        } else {
+            scheduleCheck(context);
+        }
     }
 
     @Override
@@ -145,6 +183,11 @@ public final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf
             context.pipeline().get(FrameDecoder.class).setMaxFrameBytes(decision.maxFrameBytes());
             context.writeAndFlush(reply);
             context.pipeline().replace(this, null, decision.handler());
+        } else if (decision.reply().getAwaitsLogin()) {
+            isDeciding = false;
+            isGreeted = true;
+            silentChecks = 0;
+            context.writeAndFlush(reply);
         } else {
             refused = true;
             HelloReply.Verdict verdict = decision.reply().getVerdict();

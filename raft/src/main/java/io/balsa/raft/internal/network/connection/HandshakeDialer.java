@@ -54,6 +54,7 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
     private final Outcome outcome;
     private Hello hello;
     private ScheduledFuture<?> deadline;
+    private boolean followsGreeting;
     private boolean decided;
 
     public HandshakeDialer(
@@ -78,19 +79,35 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
         hello = hello.toBuilder().setAcceptsTls(true).build();
     }
 
+    /** Sends the Hello as soon as this handler is added, to a connection whose greeting awaits a login. */
+    public HandshakeDialer afterGreeting() {
+        followsGreeting = true;
+        return this;
+    }
+
+    /** Why a handshake has failed with {@link #SLOW}. */
+    public static String slowAfter(long millis) {
+        return "no answer to the handshake within " + millis
+                + " ms; it may be paused, or busy with too many other handshakes";
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (followsGreeting) {
+            begin(context);
+        }
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        begin(context);
+        context.fireChannelActive();
+    }
+
+    private void begin(ChannelHandlerContext context) {
         context.writeAndFlush(Frames.encode(context.alloc(), hello));
         deadline = context.executor()
-                .schedule(
-                        () -> fail(
-                                context,
-                                SLOW,
-                                "no answer to the handshake within " + timeoutMillis
-                                        + " ms; it may be paused, or busy with too many other handshakes"),
-                        timeoutMillis,
-                        TimeUnit.MILLISECONDS);
-        context.fireChannelActive();
+                .schedule(() -> fail(context, SLOW, slowAfter(timeoutMillis)), timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -27,6 +27,7 @@ public final class TlsWork {
     public Executor of(Channel channel) {
         long connection = connections.incrementAndGet();
         return work -> {
+            HandshakeQueues.enter(channel);
             waiting.add(new Step(connection, channel, work));
             thread.execute(this::runNext);
         };
@@ -34,6 +35,7 @@ public final class TlsWork {
 
     private void runNext() {
         Step next = waiting.remove();
+        HandshakeQueues.leave(next.channel());
         if (next.channel().isActive()) {
             next.work().run();
         }

@@ -8,9 +8,12 @@ import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.MemoryShare;
 import io.balsa.raft.port.ConnectionCounts;
 import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
 
 /** What the clients of all ports of one server use together: connections, and memory for requests and responses. Thread-safe. */
 public final class ClientCapacity {
@@ -42,8 +45,15 @@ public final class ClientCapacity {
     private final MemoryShare connectionMemory;
     private final int connectionBytes;
     private final SecurityMeter security;
-    private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicLong rejected = new AtomicLong();
+    // Guarded by this. Each admitted channel is in exactly one of the two sets.
+    private final Set<Channel> active = new HashSet<>();
+    /** The idle connections that clients keep for a failover, oldest first. They yield to all others. */
+    private final Set<Channel> standby = new LinkedHashSet<>();
+
+    /** The connections that this node has opened for its clients. */
+    private int outgoing;
+
+    private long rejected;
 
     /** @param tls of the ports, which decides what a connection costs */
     public ClientCapacity(MemoryBudget memory, Tls tls) {
@@ -116,9 +126,14 @@ public final class ClientCapacity {
         return (int) Math.min(MAX_SILENT, Math.min(byDescriptors, connectionMemory.limitBytes() / CONNECTION_BYTES));
     }
 
-    /** The connections of clients now, beside their limit. */
-    public ConnectionCounts connections(int max) {
-        return new ConnectionCounts(connections.get(), max, rejected.get());
+    /** The connections of clients now, beside their limit. Standby connections lock nobody out, and so do not count. */
+    public synchronized ConnectionCounts connections(int max) {
+        return new ConnectionCounts(active.size() + outgoing, max, rejected);
+    }
+
+    /** The number of standby connections. */
+    public synchronized int standbyConnections() {
+        return standby.size();
     }
 
     /** Counts the same clients by their protection. */
@@ -149,27 +164,93 @@ public final class ClientCapacity {
         return bytes < regionBytes / 2 ? bytes : (bytes + regionBytes - 1) / regionBytes * regionBytes;
     }
 
-    /** Counts a connection until it closes. Returns false, and counts a rejection, if there are {@code max} already. */
+    /**
+     * Counts a connection until it closes. Returns false, and counts a rejection, if there are {@code max} already. A
+     * standby connection keeps its place.
+     */
     boolean tryAdmit(Channel channel, long max) {
-        boolean isAdmitted = tryOpen(max);
+        if (activate(channel)) {
+            return true;
+        }
+        boolean isAdmitted = tryTake(max, () -> active.add(channel));
         if (isAdmitted) {
-            channel.closeFuture().addListener(done -> closed());
+            releaseOnClose(channel);
         }
         return isAdmitted;
     }
 
     /** Counts a connection until {@link #closed}; otherwise like {@link #tryAdmit}. */
     boolean tryOpen(long max) {
-        if (connections.getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
-            rejected.incrementAndGet();
-            return false;
+        return tryTake(max, () -> outgoing++);
+    }
+
+    synchronized void closed() {
+        outgoing--;
+        connectionMemory.release(connectionBytes);
+    }
+
+    /** Admits a standby connection if a place is free. To be turned away is no rejection, since no client misses it. */
+    boolean tryAdmitStandby(Channel channel, long max) {
+        synchronized (this) {
+            if (standby.contains(channel)) {
+                return true;
+            }
+            if (active.size() + outgoing + standby.size() >= max) {
+                return false;
+            }
+            standby.add(channel);
+            connectionMemory.charge(connectionBytes);
         }
-        connectionMemory.charge(connectionBytes);
+        releaseOnClose(channel);
         return true;
     }
 
-    void closed() {
-        connectionMemory.release(connectionBytes);
-        connections.decrementAndGet();
+    synchronized boolean isStandby(Channel channel) {
+        return standby.contains(channel);
+    }
+
+    /** Lets an admitted connection yield to others, until it is {@linkplain #activate activated}. */
+    synchronized void standBy(Channel channel) {
+        if (active.remove(channel)) {
+            standby.add(channel);
+        }
+    }
+
+    /** Returns false if the channel is no standby connection, perhaps because it has just lost its place. */
+    synchronized boolean activate(Channel channel) {
+        return standby.remove(channel) && active.add(channel);
+    }
+
+    /** Takes a place, if necessary that of the oldest standby connection. */
+    // An evicted connection has lost its place already, so nothing waits for its close.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private boolean tryTake(long max, Runnable count) {
+        List<Channel> evicted = new ArrayList<>();
+        synchronized (this) {
+            if (active.size() + outgoing >= max) {
+                rejected++;
+                return false;
+            }
+            while (active.size() + outgoing + standby.size() >= max) {
+                evicted.add(standby.iterator().next());
+                release(evicted.getLast());
+            }
+            count.run();
+            connectionMemory.charge(connectionBytes);
+        }
+        evicted.forEach(Channel::close);
+        return true;
+    }
+
+    // The listener can't fail.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void releaseOnClose(Channel channel) {
+        channel.closeFuture().addListener(_ -> release(channel));
+    }
+
+    private synchronized void release(Channel channel) {
+        if (active.remove(channel) || standby.remove(channel)) {
+            connectionMemory.release(connectionBytes);
+        }
     }
 }

@@ -101,6 +101,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /** The charge of responses that were taken from the queue and are not written yet. */
     private long leavingBytes;
 
+    /** Null for a connection that no port has admitted. */
+    private StandbyState standby;
+
     private int queuedRejections;
     private boolean isCheckScheduled;
     private boolean closing;
@@ -133,9 +136,17 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         this.host = host;
     }
 
+    /** Called before this handler is added. */
+    void setStandby(StandbyState state) {
+        standby = state;
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext newContext) {
         context = newContext;
+        if (standby != null) {
+            standby.checkLogin();
+        }
         quota = ReadQuota.enforceOn(context.channel(), this::updateReading, () -> reportProgress(NO_REQUEST));
         writer = new ResponseWriter(
                 context, capacity.responses(), window, limits.maxUnsentBytes(), this::advanceWaiting);
@@ -199,6 +210,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         }
         if (frame.hasKeepAlive()) {
             pending.endWatch(frame.getKeepAlive().getEndedWatch());
+            if (standby != null && frame.getKeepAlive().getStandby() && pending.isEmpty()) {
+                standby.begin();
+            }
             FrameBatch batch = FrameBatch.ofThread();
             try {
                 batch.add(KEEP_ALIVE);
@@ -252,6 +266,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private void serve(long id, ClientRequest request, int size, IncomingFrame gathered)
             throws MalformedFrameException {
         FrameChecks.require(pending.get(id) == null, "a correlation id that another request still uses");
+        if (standby != null) {
+            standby.end();
+        }
         Optional<ClientResponse.Busy> rejection = pending.admit(id, request, size, gathered);
         if (rejection.isPresent()) {
             reject(id, rejection.get());

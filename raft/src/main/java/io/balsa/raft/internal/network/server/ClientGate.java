@@ -88,9 +88,7 @@ final class ClientGate implements HandshakeAcceptor.Gate {
         boolean isGreeting = hello.getPurpose() == Hello.Purpose.GREETING;
         if (!isGreeting) {
             // Before the check of the password, which a client that retries would otherwise cost again and again.
-            if (!capacity.tryAdmit(
-                    channel,
-                    (long) limits.maxConnections() + ClientPurpose.of(hello).reserve())) {
+            if (!tryAdmit(hello, channel)) {
                 return CompletableFuture.completedFuture(
                         refuse(host, HelloReply.Verdict.TOO_MANY_CLIENTS, atLimit(self.nodeId(), limits)));
             }
@@ -114,18 +112,48 @@ final class ClientGate implements HandshakeAcceptor.Gate {
                     .addAllClusterStores(way == null ? List.of() : way.clusterStores())
                     .build();
             if (isGreeting) {
-                return new Decision(host, welcome, null, 0);
+                return new Decision(
+                        host,
+                        welcome.toBuilder()
+                                .setAwaitsLogin(tryKeep(hello, channel))
+                                .build(),
+                        null,
+                        0);
             }
             if (ClientPurpose.of(hello) == ClientPurpose.APPLICATION) {
                 // Members follow the mode of their nodes, and `balsa status` must not count itself.
                 capacity.security()
                         .count(channel, HandshakeAcceptor.certificateOf(channel).isPresent());
             }
+            RaftService served = way == null ? found : way.serve(found, channel, ClientPurpose.of(hello));
             return accept(
-                    host, welcome, channel, way == null ? found : way.serve(found, channel, ClientPurpose.of(hello)));
+                    host, welcome, channel, served, new StandbyState(channel, capacity, found, hello.getStandby()));
         };
         // The check of a password ends on another thread.
         return service.isDone() ? service.handle(decision) : service.handleAsync(decision, channel.eventLoop());
+    }
+
+    private boolean tryAdmit(Hello hello, Channel channel) {
+        return hello.getStandby()
+                ? capacity.tryAdmitStandby(channel, limits.maxConnections())
+                : capacity.tryAdmit(
+                        channel,
+                        (long) limits.maxConnections() + ClientPurpose.of(hello).reserve());
+    }
+
+    /**
+     * Keeps the connection of a greeting for its client's login. Only the first greeting can, or a client could stay
+     * without ever logging in.
+     */
+    private boolean tryKeep(Hello greeting, Channel channel) {
+        boolean isKept = greeting.getWillLogIn()
+                && !port.onlyNodes()
+                && !capacity.isStandby(channel)
+                && capacity.tryAdmitStandby(channel, limits.maxConnections());
+        if (isKept) {
+            Listener.exempt(channel);
+        }
+        return isKept;
     }
 
     /** Why a node opens no further connection for a client. */
@@ -158,8 +186,9 @@ final class ClientGate implements HandshakeAcceptor.Gate {
         return new Decision(host, Handshake.refuse(self, verdict, reason), null, 0);
     }
 
-    private Decision accept(String host, HelloReply reply, Channel channel, RaftService service) {
+    private Decision accept(String host, HelloReply reply, Channel channel, RaftService service, StandbyState standby) {
         ClientConnection connection = new ClientConnection(service, limits, capacity, refusals, host);
+        connection.setStandby(standby);
         connections.put(channel, connection);
         Sockets.limitUnsent(channel, 2 * ResponseWriter.CHUNK_BYTES);
         ConnectionPipeline.countOnlyFrames(channel, limits.idleTimeoutMillis());

@@ -187,6 +187,7 @@ class ClientUsersTest {
 
     @Test
     @Tag("case-87")
+    @Tag("slow")
     void aCheckThatTakesTooLongEndsTheConnectionAndItsAnswerIsIgnored() throws Exception {
         int port = serve(2_000);
         CompletableFuture<ClientResponse> answer = connect(port, ALICE).submit(REQUEST);
@@ -199,7 +200,7 @@ class ClientUsersTest {
                 .filteredOn(message -> message.startsWith("closed a connection"))
                 .singleElement()
                 .asString()
-                .endsWith("its user was not checked within 2000 ms");
+                .endsWith("its user was not checked within 8000 ms");
     }
 
     @Test

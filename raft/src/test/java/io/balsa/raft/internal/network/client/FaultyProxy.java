@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,6 +22,7 @@ public final class FaultyProxy implements AutoCloseable {
     private volatile int serverPort;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<Socket> dropped = new CopyOnWriteArrayList<>();
+    private final AtomicInteger accepted = new AtomicInteger();
     private final Direction up = new Direction();
     private final Direction down = new Direction();
     private volatile long bytesPerSecond = Long.MAX_VALUE;
@@ -57,10 +59,16 @@ public final class FaultyProxy implements AutoCloseable {
         return up.bytes.get();
     }
 
+    /** The number of connections so far. */
+    int accepted() {
+        return accepted.get();
+    }
+
     private void accept() {
         try {
             while (true) {
                 Socket client = listener.accept();
+                accepted.incrementAndGet();
                 sockets.add(client);
                 connect(client);
             }

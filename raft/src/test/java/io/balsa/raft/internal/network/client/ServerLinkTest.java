@@ -169,6 +169,44 @@ class ServerLinkTest {
         return new ClientRequest.Propose(new byte[bytes]);
     }
 
+    @Test
+    void anOverdueHandshakeReleasesItsRequestsAndStillWinsAgainstALaterOne() {
+        isServerPaused = true;
+        CompletableFuture<ClientResponse> early = send(command(1));
+        first().events.overdue("slow");
+        assertThat(early).isCompletedWithValue(new ClientResponse.Unavailable("a: slow"));
+        loop.run(100);
+        send(command(1));
+        connections.get(1).isMute = true;
+
+        isServerPaused = false;
+        loop.run(20);
+        assertThat(connections).extracting(connection -> connection.isClosed).containsExactly(false, true);
+        assertThat(first().requests).hasSize(1);
+    }
+
+    @Test
+    void behindASilentProxyTheNextConnectionReplacesAnOverdueOne() {
+        isServerPaused = true;
+        send(command(1));
+        first().isMute = true;
+        first().events.overdue("slow");
+        isServerPaused = false;
+        loop.run(100);
+
+        send(command(1));
+        assertThat(connections).extracting(connection -> connection.isClosed).containsExactly(true, false);
+        assertThat(connections.get(1).requests).hasSize(1);
+    }
+
+    @Test
+    void aStandbyPingsFourTimesAMinute() {
+        link.keepConnected(true);
+        loop.run(61_000);
+        assertThat(connections).hasSize(1);
+        assertThat(first().pings).isEqualTo(4);
+    }
+
     private Connection first() {
         return connections.get(0);
     }

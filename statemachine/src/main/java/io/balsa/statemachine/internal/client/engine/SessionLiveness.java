@@ -47,6 +47,9 @@ public final class SessionLiveness {
     private SessionState reported = SessionState.CONNECTED;
     private long attemptedNanos;
     private boolean sending;
+    /** Whether the next keep-alive shall end a suspension, and so does not wait for its time. */
+    private boolean isKeepAliveDue;
+
     private Runnable cancelNext = () -> {};
 
     /**
@@ -128,6 +131,25 @@ public final class SessionLiveness {
         }
     }
 
+    /** Reports that the client has no connection, and that a new attempt at each address has failed. */
+    public void cutOff() {
+        unanswered();
+    }
+
+    /** Reports that a client that was cut off has a connection again. Only a response proves that the session lives. */
+    public void reconnected() {
+        if (state() != SessionState.SUSPENDED) {
+            return;
+        }
+        if (keepAlive) {
+            isKeepAliveDue = true;
+            reschedule();
+        } else {
+            // It sends nothing by itself, and was connected without any response before.
+            move(SessionState.CONNECTED);
+        }
+    }
+
     /** Reports that a command got no valid answer. */
     void unanswered() {
         if (state() == SessionState.CONNECTED) {
@@ -162,6 +184,7 @@ public final class SessionLiveness {
         }
         if (keepAlive && !sending && nanosUntilKeepAlive() <= 0) {
             sending = true;
+            isKeepAliveDue = false;
             attemptedNanos = runtime.nanoTime();
             loop.when(sender.get(), (done, failure) -> {
                 sending = false;
@@ -209,6 +232,9 @@ public final class SessionLiveness {
     }
 
     private long nanosUntilKeepAlive() {
+        if (isKeepAliveDue) {
+            return 0;
+        }
         return Math.max(
                 maxSilenceNanos() / 3 - runtime.nanosSince(confirmedNanos),
                 maxSilenceNanos() / RETRY_DIVISOR - runtime.nanosSince(attemptedNanos));

@@ -122,6 +122,10 @@ public final class AccessGate implements RaftService {
         return rules;
     }
 
+    Logins logins() {
+        return logins;
+    }
+
     AccessDryRun dryRun() {
         return dryRun;
     }

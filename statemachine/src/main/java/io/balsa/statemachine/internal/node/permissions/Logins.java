@@ -22,6 +22,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -63,6 +64,7 @@ public final class Logins implements AutoCloseable {
     private final Fingerprints wrong = new Fingerprints();
 
     private final ThreadPoolExecutor hashing;
+    private final AtomicLong hashes = new AtomicLong();
 
     /** Evicts the least recently used. */
     private static final class Fingerprints {
@@ -158,7 +160,7 @@ public final class Logins implements AutoCloseable {
                     () -> {
                         // Known by now, if the client left an earlier connection because its check took too long.
                         boolean matches = right.contains(fingerprint)
-                                || (!wrong.contains(fingerprint) && slowCheck.test(hash, credentials.secret()));
+                                || (!wrong.contains(fingerprint) && checkSlowly(hash, credentials.secret()));
                         if (!matches || stored.isEmpty()) {
                             wrong.add(fingerprint);
                             throw new ClientRefusedException(WRONG_PASSWORD);
@@ -170,6 +172,16 @@ public final class Logins implements AutoCloseable {
         } catch (RejectedExecutionException full) {
             return refused("this node has " + MAX_WAITING + " other passwords to check", true);
         }
+    }
+
+    private boolean checkSlowly(PasswordHash hash, String password) {
+        hashes.incrementAndGet();
+        return slowCheck.test(hash, password);
+    }
+
+    /** How many passwords this node has hashed. */
+    long hashes() {
+        return hashes.get();
     }
 
     private static boolean matches(PasswordHash hash, String password) {

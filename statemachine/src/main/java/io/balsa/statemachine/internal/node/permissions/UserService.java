@@ -207,6 +207,17 @@ public final class UserService implements RaftService, AutoCloseable {
                 : logIn().thenAccept(newLogin -> login = newLogin);
     }
 
+    @Override
+    public CompletableFuture<Boolean> confirmLogin() {
+        KnownRules rules = gate.rules();
+        // A node that has just started may have admitted the client before it knew of any user.
+        CompletableFuture<Void> current =
+                rules.areCurrent() ? refresh() : rules.refresh().thenCompose(_ -> refresh());
+        return current.handle((_, failure) -> failure == null
+                || !(Futures.unwrap(failure) instanceof ClientRefusedException refusal)
+                || refusal.tryAgain());
+    }
+
     /** Why the user may not do this; empty if it may. Tells the observer of a missing right. Does not wait. */
     public Optional<String> refusalOf(Demand demand) {
         AccessRules present = gate.rules().present();

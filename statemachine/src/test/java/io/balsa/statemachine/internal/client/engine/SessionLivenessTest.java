@@ -43,6 +43,32 @@ class SessionLivenessTest {
     }
 
     @Test
+    void aSessionThatWasCutOffKeepsItsTimeAndIsConnectedByTheNextResponse() {
+        liveness.start();
+        long remainingNanos = liveness.remainingNanos();
+        liveness.cutOff();
+        assertThat(liveness.remainingNanos()).isEqualTo(remainingNanos);
+
+        liveness.reconnected();
+        time.advance(1, TimeUnit.MILLISECONDS);
+        assertThat(keepAlives).hasSize(1);
+        assertThat(states).containsExactly(SessionState.SUSPENDED);
+        liveness.confirmed(time.nanoTime());
+        assertThat(states).containsExactly(SessionState.SUSPENDED, SessionState.CONNECTED);
+    }
+
+    @Test
+    void withoutKeepAlivesAConnectionEndsTheSuspension() {
+        SessionLiveness quiet = liveness(false);
+        quiet.start();
+        quiet.cutOff();
+        quiet.reconnected();
+        time.advance(1, TimeUnit.SECONDS);
+        assertThat(states).containsExactly(SessionState.SUSPENDED, SessionState.CONNECTED);
+        assertThat(keepAlives).isEmpty();
+    }
+
+    @Test
     void sendsNoKeepAliveWhileCommandsKeepItAlive() {
         liveness.start();
         for (int second = 0; second < 60; second++) {

@@ -1,0 +1,223 @@
+package io.balsa.raft.internal.client.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.client.FakeTimer;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.LinkObserver;
+import io.balsa.raft.internal.port.LinkObserver.Failure;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** When a client dials its servers, and when it is cut off. The test controls the links and the time; a leads. */
+class StandbyLinksTest implements MemberPoller.Servers {
+    private final FakeTimer timer = new FakeTimer();
+    private final Map<String, LinkObserver> links = new HashMap<>();
+    private final Set<String> greeted = new HashSet<>(Set.of("b", "c"));
+    private final Set<String> connected = new HashSet<>();
+    private final List<String> dials = new ArrayList<>();
+    private final List<String> offers = new ArrayList<>();
+    private final List<Boolean> contacts = new ArrayList<>();
+    private final RaftClient client = ClientBuilderAccess.create()
+            .connector(Server::new)
+            .timer(timer.shared())
+            .builder()
+            .addresses(List.of("a", "b", "c"))
+            .seed(7)
+            .executor(Runnable::run)
+            .build();
+
+    private final class Server implements RaftService {
+        private final String address;
+
+        Server(String address) {
+            this.address = address;
+        }
+
+        @Override
+        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+            return request instanceof ClientRequest.Propose
+                    ? CompletableFuture.completedFuture(new ClientResponse.Applied(1, new byte[0]))
+                    : new CompletableFuture<>();
+        }
+
+        @Override
+        public void observeLink(LinkObserver observer) {
+            links.put(address, observer);
+        }
+
+        @Override
+        public void keepConnected(boolean isStandby) {
+            (connected.contains(address) ? offers : dials).add(address + (isStandby ? " standby" : ""));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<NodeId>> identify(String address) {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public Optional<MemberPoller.Standby> standby() {
+        return Optional.of(new MemberPoller.Standby(greeted::contains, contacts::add));
+    }
+
+    @AfterEach
+    void closingLeavesNothing() {
+        client.close();
+        timer.advance(5_000);
+        assertThat(timer.scheduled()).isZero();
+    }
+
+    private void use() {
+        Dispatcher.of(client).followMembers(this);
+        client.tryFirstAsLeader("a");
+        Dispatcher dispatcher = Dispatcher.of(client);
+        dispatcher
+                .submit(new ProposeCall(
+                        dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, false))
+                .join();
+        open("a");
+    }
+
+    private void connectToAll() {
+        use();
+        open("b");
+        open("c");
+        dials.clear();
+    }
+
+    private void open(String address) {
+        connected.add(address);
+        links.get(address).opened();
+    }
+
+    private void close(String address) {
+        connected.remove(address);
+        links.get(address).closed();
+    }
+
+    private void fail(String address) {
+        links.get(address).failed(Failure.UNREACHABLE, 1);
+    }
+
+    @Test
+    void logsInAtOnceWhereItHasGreetedAndDialsTheOthersLater() {
+        greeted.remove("c");
+        use();
+        assertThat(dials).containsExactly("b standby");
+        timer.advance(5_000);
+        assertThat(dials).containsExactly("b standby", "c standby");
+    }
+
+    @Test
+    void dialsOnlyTheServerThatHasNoConnection() {
+        connectToAll();
+        timer.advance(600_000);
+        assertThat(dials).isEmpty();
+        assertThat(offers).containsOnly("b standby", "c standby");
+
+        close("a");
+        timer.advance(2_999);
+        assertThat(dials).isEmpty();
+        timer.advance(10_001);
+        fail("a");
+        timer.advance(13_000);
+        assertThat(dials).containsExactly("a standby", "a standby");
+        assertThat(contacts).isEmpty();
+    }
+
+    @Test
+    void dialsSoonerWhenItsLastStandbyIsGone() {
+        connectToAll();
+        close("b");
+        close("c");
+        timer.advance(5_000);
+        assertThat(dials).containsExactlyInAnyOrder("b standby", "c standby");
+    }
+
+    @Test
+    void looksForTheLeaderOverItsOpenConnectionsFirst() {
+        connectToAll();
+        Endpoints endpoints = Dispatcher.of(client).endpoints();
+        endpoints.notLeader("a");
+        close("a");
+        close("b");
+        assertThat(endpoints.candidates(true)).startsWith("c");
+        open("b");
+        close("c");
+        assertThat(endpoints.candidates(true)).startsWith("b");
+    }
+
+    @Test
+    void leavesAServerAloneThatKeepsNoStandby() {
+        use();
+        dials.clear();
+        links.get("b").failed(Failure.NO_STANDBY, 1);
+        timer.advance(29_000);
+        assertThat(dials).isEmpty();
+        timer.advance(61_000);
+        assertThat(dials).containsExactly("b standby");
+    }
+
+    @Test
+    void isCutOffOnlyAfterANewAttemptAtEachAddress() {
+        connectToAll();
+        for (String follower : List.of("b", "c")) {
+            close(follower);
+            fail(follower);
+        }
+        close("a");
+        assertThat(dials).containsExactly("a", "b", "c");
+        fail("a");
+        fail("b");
+        assertThat(contacts).isEmpty();
+        fail("c");
+        fail("a");
+        assertThat(contacts).containsExactly(false);
+
+        open("b");
+        assertThat(contacts).containsExactly(false, true);
+    }
+
+    @Test
+    void aServerOfTheLastReleaseIsNotTakenForUnreachable() {
+        use();
+        close("a");
+        dials.clear();
+        fail("a");
+        fail("b");
+        links.get("c").failed(Failure.NO_STANDBY, 1);
+        assertThat(dials).containsExactly("c");
+        open("c");
+        assertThat(contacts).isEmpty();
+    }
+
+    @Test
+    void eachHostOfANameGetsAnAttempt() {
+        use();
+        close("a");
+        dials.clear();
+        fail("b");
+        fail("c");
+        links.get("a").failed(Failure.UNREACHABLE, 2);
+        assertThat(dials).containsExactly("a");
+        assertThat(contacts).isEmpty();
+        links.get("a").failed(Failure.UNREACHABLE, 2);
+        assertThat(contacts).containsExactly(false);
+    }
+}

@@ -150,7 +150,7 @@ public final class ServerCluster implements AutoCloseable {
         return Path.of(code).resolveSibling("../../server/" + file).normalize().toString();
     }
 
-    private static Path jar() {
+    static Path jar() {
         String jar = System.getProperty(JAR_PROPERTY, inCheckout("target/balsa.jar"));
         if (!Files.isRegularFile(Path.of(jar))) {
             throw new IllegalStateException("there is no jar of the server at " + jar
@@ -174,7 +174,7 @@ public final class ServerCluster implements AutoCloseable {
         servers.start(command, directory.resolve(member.id() + ".log"));
     }
 
-    private static List<String> commandOf(Path jar, String... arguments) {
+    static List<String> commandOf(Path jar, String... arguments) {
         String javaHome = System.getProperty("java.home");
         String flags =
                 (KEEP_HEAP + " " + System.getProperty(FLAGS_PROPERTY, "") + ServerProfilers.serverFlags()).strip();

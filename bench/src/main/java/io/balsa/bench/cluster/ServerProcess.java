@@ -22,7 +22,7 @@ public final class ServerProcess implements AutoCloseable {
      * A background job leads no process group, so {@code setsid} does not fork, and the shell above knows the right
      * process.
      */
-    private static final String IN_OWN_SESSION = "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
+    static final String IN_OWN_SESSION = "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
 
     private static final long END_SECONDS = 30;
 

@@ -219,7 +219,8 @@ public class ManyClientsBenchmark extends OwnJvmBenchmark {
     }
 
     private void count(String finding, Predicate<Client> condition) {
-        Findings.current().put(finding, holders.stream().filter(condition).count(), "");
+        long count = holders.stream().filter(condition).count();
+        Findings.current().put(finding, (double) count, "");
     }
 
     private void closeClients() {

@@ -59,7 +59,7 @@ public final class BenchCommand implements Callable<Integer> {
                 names = "--preset",
                 paramLabel = "NAME",
                 description = "comparison (the default), one-caller, reads, round-trips, peers, neighbors, groups,"
-                        + " failover or components.")
+                        + " failover, many-clients or components.")
         private String preset;
 
         @Option(names = "--quick", description = "Raft beside the strongest peers, in short trials.")

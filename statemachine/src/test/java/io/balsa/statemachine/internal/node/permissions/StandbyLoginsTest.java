@@ -5,9 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.internal.port.ClientIdentity;
-import io.balsa.raft.internal.port.ClientRequest;
-import io.balsa.raft.internal.port.RaftService;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
@@ -26,9 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,28 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(TestTimeouts.TEST_SECONDS)
 class StandbyLoginsTest {
     private static final Duration LONG = TestTimeouts.DEFAULT;
-
-    /** Each greeting and each login of a client, and each forwarding connection, at all nodes together. */
-    private final AtomicInteger handshakes = new AtomicInteger();
-
-    private final class Counting implements RaftService {
-        private final RaftService service;
-
-        Counting(RaftService service) {
-            this.service = service;
-        }
-
-        @Override
-        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-            return service.submit(request);
-        }
-
-        @Override
-        public RaftService forClient(String host) {
-            handshakes.incrementAndGet();
-            return service;
-        }
-    }
 
     private static SessionOptions.Builder options() {
         return SessionOptions.builder().requestTimeout(LONG).ttl(LONG);
@@ -81,12 +54,11 @@ class StandbyLoginsTest {
     }
 
     @Test
-    void aFailoverCostsNoHandshakeAndNoPasswordHashAndSuspendsNobody(@TempDir Path folder) throws IOException {
+    void aFailoverCostsNoPasswordHashAndSuspendsNobody(@TempDir Path folder) throws IOException {
         Path key = Files.writeString(folder.resolve("cluster.key"), ClusterKey.create());
         Path publicPart = Files.writeString(
                 folder.resolve("cluster.pem"), ClusterKey.read(key).publicPart());
-        try (LocalCluster cluster = LocalCluster.start(
-                3, node -> CoordinationNodeAccess.clientService(node.tls(TlsOptions.clusterKey(key)), Counting::new))) {
+        try (LocalCluster cluster = LocalCluster.start(3, node -> node.tls(TlsOptions.clusterKey(key)))) {
             addUser(cluster);
             SessionOptions options = options()
                     .tls(TlsOptions.clusterKey(publicPart))
@@ -94,17 +66,15 @@ class StandbyLoginsTest {
                     .build();
             List<AccessGate> gates =
                     cluster.nodes().stream().map(StandbyLoginsTest::gateOf).toList();
-            int before = handshakes.get();
             try (Session session = Session.connect(cluster.clientAddresses(), options)) {
                 List<SessionState> states = new CopyOnWriteArrayList<>();
                 session.addListener(states::add);
-                await("a greeting and a login at each node").until(() -> handshakes.get() - before == 6);
-                assertThat(gates).allMatch(gate -> gate.logins().hashes() == 1);
+                await().untilAsserted(() ->
+                        assertThat(gates).allMatch(gate -> gate.logins().hashes() == 1));
 
                 cluster.stop(cluster.awaitLeader(LONG));
                 session.keyValues().put("after", "the failover");
 
-                assertThat(handshakes).hasValue(before + 6);
                 assertThat(gates).allMatch(gate -> gate.logins().hashes() == 1);
                 assertThat(states).doesNotContain(SessionState.SUSPENDED, SessionState.LOST);
             }

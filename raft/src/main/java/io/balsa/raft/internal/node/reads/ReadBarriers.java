@@ -104,13 +104,20 @@ public final class ReadBarriers {
             }
             onShared.accept(shared.seal() - 1);
         }
-        CompletableFuture<?> unused = send(shared.minIndex(), MAX_ATTEMPT_MILLIS)
-                .whenComplete((response, failure) -> {
-                    if (failure == null) {
-                        shared.response.complete(response);
-                    } else {
-                        shared.response.completeExceptionally(failure);
-                    }
-                });
+        CompletableFuture<ClientResponse> sent;
+        try {
+            sent = send(shared.minIndex(), MAX_ATTEMPT_MILLIS);
+        } catch (RuntimeException | Error failure) {
+            // This thread serves another read, and nothing else would wake the callers before their timeouts.
+            shared.response.completeExceptionally(failure);
+            return;
+        }
+        CompletableFuture<?> unused = sent.whenComplete((response, failure) -> {
+            if (failure == null) {
+                shared.response.complete(response);
+            } else {
+                shared.response.completeExceptionally(failure);
+            }
+        });
     }
 }

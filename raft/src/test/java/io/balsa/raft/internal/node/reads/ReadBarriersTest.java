@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,9 +38,14 @@ class ReadBarriersTest {
     private final List<Sent> sent = new CopyOnWriteArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
     private final AtomicInteger unseen = new AtomicInteger();
+    private final AtomicReference<Error> failureOfSubmit = new AtomicReference<>();
     private final SharedReaders readers = new SharedReaders(() -> {});
     private final ReadBarriers barriers = new ReadBarriers(
             request -> {
+                Error failure = failureOfSubmit.get();
+                if (failure != null) {
+                    throw failure;
+                }
                 Sent barrier = new Sent((ClientRequest.Read) request, new CompletableFuture<>());
                 sent.add(barrier);
                 return barrier.response();
@@ -154,5 +160,19 @@ class ReadBarriersTest {
         sent.getLast().response().completeExceptionally(planted);
 
         waiting.forEach(caller -> assertThatThrownBy(caller.result()::get).hasRootCause(planted));
+    }
+
+    @Test
+    void aBarrierThatCannotBeSentFailsItsCallersAndFreesItsPlace() throws Exception {
+        List<Caller> waiting = call(2 * SharedBarrier.WAVE_SIZE, 1);
+        Error planted = new OutOfMemoryError("planted");
+        failureOfSubmit.set(planted);
+
+        answer(0);
+
+        await().until(() -> waiting.stream().allMatch(caller -> caller.result().isDone()));
+        waiting.forEach(caller -> assertThatThrownBy(caller.result()::get).hasRootCause(planted));
+        failureOfSubmit.set(null);
+        assertAllGet(call(1, 1), answer(SHARED));
     }
 }

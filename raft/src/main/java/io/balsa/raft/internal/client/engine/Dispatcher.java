@@ -5,6 +5,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.SharedState;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.client.loop.Loop;

@@ -5,7 +5,6 @@ import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.Timer;
-import io.balsa.raft.internal.client.engine.RunningQuery;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.health.HealthReport;
 import io.balsa.raft.internal.health.NextLeader;

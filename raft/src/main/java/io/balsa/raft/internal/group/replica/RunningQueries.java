@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.group.replica;
 
-import io.balsa.raft.internal.client.engine.RunningQuery;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.client.engine;
+package io.balsa.raft.internal.client;
 
 import java.util.Optional;
 

@@ -23,7 +23,7 @@ public abstract class LockingThreads implements SmartLifecycle {
     /** Guarded by the holders. */
     private boolean isStopped;
 
-    /** When the virtual threads are interrupted, or null unless a shutdown has begun. Guarded by the holders. */
+    /** When the virtual threads are interrupted, or null outside a grace period. Guarded by the holders. */
     private Long graceEndNanos;
 
     private volatile Predicate<Thread> isSpared = thread -> false;
@@ -61,6 +61,10 @@ public abstract class LockingThreads implements SmartLifecycle {
     protected final boolean begin(Object lock) {
         synchronized (holders) {
             holders.put(lock, Thread.currentThread());
+            if (!isStopped && Thread.currentThread().isVirtual()) {
+                // A grace period that began before this work could be over in the middle of its first statement.
+                graceEndNanos = null;
+            }
             return !isStopped;
         }
     }

@@ -168,6 +168,38 @@ class VirtualThreadShutdownTest extends OneNodeTest {
         assertThat(outcome).isCompletedWithValue("interrupted under its lock");
     }
 
+    @Tag("full")
+    @Test
+    void aJobThatBeginsWhileTheShutdownWaitsForAnotherHasItsOwnGracePeriod() {
+        application().run(context -> {
+            CompletableFuture<Void> begun = new CompletableFuture<>();
+            CompletableFuture<Throwable> interrupt = new CompletableFuture<>();
+            startVirtual(() -> run(context, "lock", () -> {
+                begun.complete(null);
+                interrupt.complete(catchThrowable(new CountDownLatch(1)::await));
+                started.join();
+            }));
+            begun.join();
+            BalsaLockRegistry registry = context.getBean(BalsaLockRegistry.class);
+            Lock lock = registry.obtain("job");
+            Thread closing = beginClose(context, "lock");
+            interrupt.join();
+            assertThat(registry.isRunning()).isTrue();
+            startVirtual(() -> {
+                lock.lock();
+                try {
+                    job("registry");
+                } finally {
+                    lock.unlock();
+                }
+            });
+            await().until(() -> !registry.isRunning());
+            finish.countDown();
+            closing.join();
+        });
+        assertThat(outcome).isCompletedWithValue("finished under its lock");
+    }
+
     @Test
     void theGracePeriodsOfALockAndALeadershipOverlap() {
         application().run(context -> {

@@ -176,8 +176,7 @@ public final class CallersTransaction implements TransactionSynchronization {
             if (TransactionSynchronizationManager.getResource(CallersTransaction.class) == CallersTransaction.this) {
                 CallersTransaction.this.suspend();
             }
-            // A listener may ask another session for the lock, or another process. In this session, its request follows
-            // the
+            // A listener may ask another session or process for the lock. In this session, its request follows the
             // release in any case.
             Uninterrupted.await(Permit.releaseAll(permits), MAX_RELEASE_WAIT.toNanos());
         }

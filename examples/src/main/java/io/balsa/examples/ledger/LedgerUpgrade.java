@@ -44,12 +44,12 @@ public final class LedgerUpgrade {
         }
         Tellers tellers = new Tellers(client());
         try (tellers;
-                ReplicatedClient<Ledger> office = Ledger.SCHEMA.connect(client())) {
+                ReplicatedClient<Ledger> admin = Ledger.SCHEMA.connect(client())) {
             tellers.start();
             out.println("n1, n2 and n3 run build 1, and tellers transfer money all the time");
             tellers.awaitMore(TRANSFERS_PER_STEP);
             killLeader(tellers);
-            if (!upgrade(tellers, office)) {
+            if (!upgrade(tellers, admin)) {
                 out.println("FAILED: the fee must be applied after the last upgrade, and only then");
                 return false;
             }
@@ -76,11 +76,11 @@ public final class LedgerUpgrade {
     }
 
     /** Restarts one member after the other with the new build. Returns whether the fee had to wait for the last. */
-    private boolean upgrade(Tellers tellers, ReplicatedClient<Ledger> office) throws IOException, InterruptedException {
+    private boolean upgrade(Tellers tellers, ReplicatedClient<Ledger> admin) throws IOException, InterruptedException {
         out.println();
         out.println("build 2 adds the field 'fees' and the command ChargeFee");
         for (int upgraded = 0; upgraded < NAMES.size(); upgraded++) {
-            if (chargeFee(office, upgraded)) {
+            if (chargeFee(admin, upgraded)) {
                 return false;
             }
             String name = NAMES.get(upgraded);
@@ -92,14 +92,14 @@ public final class LedgerUpgrade {
         }
         // The group adopts the new schema by itself, as soon as its leader has heard of the last member's build.
         members.await(NAMES.getLast(), "pending", String::isEmpty);
-        return chargeFee(office, NAMES.size());
+        return chargeFee(admin, NAMES.size());
     }
 
     /** Returns whether the fee was applied. */
-    private boolean chargeFee(ReplicatedClient<Ledger> office, int upgraded) {
+    private boolean chargeFee(ReplicatedClient<Ledger> admin, int upgraded) {
         String progress = upgraded + " of " + NAMES.size() + " members run build 2: ";
         try {
-            office.call(FEE);
+            admin.call(FEE);
             out.println(progress + "ChargeFee is applied");
             return true;
         } catch (NotAppliedException _) {

@@ -4,7 +4,10 @@ import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.port.ProgressFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The server's side of a slow {@code ReadCall}: reports progress for as long as the application's code executes the query. Thread-safe. */
+/**
+ * The server's side of a slow {@code ReadCall}: reports progress for as long as the application's code executes the
+ * query. Thread-safe.
+ */
 public final class RunningQuery {
     /** Shorter than a tick of {@code LeaderWatch}, which is the first to give up on a server. */
     private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

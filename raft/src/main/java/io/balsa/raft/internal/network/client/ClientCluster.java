@@ -91,7 +91,7 @@ public final class ClientCluster {
     /** Whether a connection has met another cluster since the last round. */
     private volatile boolean hasMetOther;
     // Guarded by this.
-    /** The greetings whose connections nobody has taken yet. */
+    /** The greetings whose connections no link has taken yet. */
     private final Map<HostAndPort, Greeting> kept = new HashMap<>();
 
     private final ClusterChoice choice = new ClusterChoice();

@@ -126,7 +126,7 @@ public final class ClientCapacity {
         return (int) Math.min(MAX_SILENT, Math.min(byDescriptors, connectionMemory.limitBytes() / CONNECTION_BYTES));
     }
 
-    /** The connections of clients now, beside their limit. Standby connections lock nobody out, and so do not count. */
+    /** The connections of clients now, beside their limit. Standby connections yield, and so do not count. */
     public synchronized ConnectionCounts connections(int max) {
         return new ConnectionCounts(active.size() + outgoing, max, rejected);
     }

@@ -43,7 +43,7 @@ final class SharedBarrier {
         return wave != null && index <= minIndex && wave.tryAdd() ? wave : null;
     }
 
-    /** Adds the calling thread under the lock. Whoever joins must {@linkplain Wave#await await} the result. */
+    /** Adds the calling thread under the lock. That thread must {@linkplain Wave#await await} the result. */
     Wave join(long index, long deadlineNanos) {
         long highest = Math.max(minIndex, index);
         minIndex = highest;

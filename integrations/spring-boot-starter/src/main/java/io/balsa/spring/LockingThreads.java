@@ -3,8 +3,10 @@ package io.balsa.spring;
 import io.balsa.raft.internal.client.WorkInterrupter;
 import io.balsa.spring.internal.held.Elections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,6 +27,12 @@ public abstract class LockingThreads implements SmartLifecycle {
 
     /** When the virtual threads are interrupted, or null outside a grace period. Guarded by the holders. */
     private Long graceEndNanos;
+
+    /** Whether {@link #stop} is waiting for the grace period. Guarded by the holders. */
+    private boolean isAwaitingGrace;
+
+    /** The virtual threads that released a lock during that wait, and may miss their interrupt. Guarded likewise. */
+    private final Set<Thread> dismissed = new HashSet<>();
 
     private volatile Predicate<Thread> isSpared = thread -> false;
 
@@ -72,8 +80,21 @@ public abstract class LockingThreads implements SmartLifecycle {
     /** The lock is released. */
     protected final void end(Object lock) {
         synchronized (holders) {
-            holders.remove(lock);
+            Thread holder = holders.remove(lock);
+            if (isAwaitingGrace && holder != null && holder.isVirtual() && !isSpared.test(holder)) {
+                dismissed.add(holder);
+            }
             holders.notifyAll();
+        }
+    }
+
+    /**
+     * Whether the calling thread has finished its work during the grace period of a shutdown. It must take no further
+     * lock: no interrupt has stopped its loop, and the shutdown no longer waits for it.
+     */
+    protected final boolean isDismissed() {
+        synchronized (holders) {
+            return dismissed.contains(Thread.currentThread()) && !holders.containsValue(Thread.currentThread());
         }
     }
 
@@ -86,6 +107,7 @@ public abstract class LockingThreads implements SmartLifecycle {
     public final void start() {
         synchronized (holders) {
             isStopped = false;
+            dismissed.clear();
             graceEndNanos = null;
         }
     }
@@ -114,7 +136,9 @@ public abstract class LockingThreads implements SmartLifecycle {
             Predicate<Thread> mustStop = isSpared.negate();
             others().filter(mustStop).filter(thread -> !thread.isVirtual()).forEach(Thread::interrupt);
             beginGrace();
+            isAwaitingGrace = true;
             awaitEnd(mustStop.and(Thread::isVirtual), graceEndNanos - System.nanoTime());
+            isAwaitingGrace = false;
             others().filter(mustStop).filter(Thread::isVirtual).forEach(Thread::interrupt);
             awaitEnd(_ -> true, LONGEST_END_NANOS);
         }

@@ -32,6 +32,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.CannotAcquireLockException;
 
 /** At a shutdown, a virtual thread has time to finish under its lock before it is interrupted. */
 @Tag("slow")
@@ -166,6 +167,37 @@ class VirtualThreadShutdownTest extends OneNodeTest {
             beginClose(context, guard).join();
         });
         assertThat(outcome).isCompletedWithValue("interrupted under its lock");
+    }
+
+    @Test
+    void aWorkerThatWasNotInterruptedGetsNoFurtherLockOfTheRegistry() {
+        application().run(context -> {
+            BalsaLockRegistry registry = context.getBean(BalsaLockRegistry.class);
+            CompletableFuture<Throwable> nextRound = CompletableFuture.supplyAsync(
+                    () -> {
+                        run(context, "registry", () -> {
+                            job("registry");
+                            // The shutdown still waits for this thread, so nested locks are safe.
+                            Stream.of("first", "second").map(registry::obtain).forEach(nested -> {
+                                assertThat(nested.tryLock()).isTrue();
+                                nested.unlock();
+                            });
+                        });
+                        return catchThrowable(registry.obtain("job")::lock);
+                    },
+                    Thread::startVirtualThread);
+            started.join();
+            Thread closing = Thread.ofPlatform().start(registry::stop);
+            await().until(() -> !registry.isRunning());
+            finish.countDown();
+            closing.join();
+            assertThat(nextRound.join())
+                    .isInstanceOf(CannotAcquireLockException.class)
+                    .hasMessageContaining("shutting down");
+            // A destroy method may still need a lock.
+            run(context, "registry", () -> {});
+        });
+        assertThat(outcome).isCompletedWithValue("finished under its lock");
     }
 
     @Tag("full")

@@ -4,6 +4,7 @@ import io.balsa.lock.ThreadBoundLock;
 import io.balsa.spring.LockingThreads;
 import java.time.Duration;
 import java.util.Objects;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
@@ -67,10 +68,18 @@ public final class BalsaLockRegistry extends LockingThreads
         return new RegistryLock(
                 key,
                 ttl,
-                lockTtl -> new ThreadBoundLock(locks, keyPrefix + key, lockTtl),
+                lockTtl -> clusterLock(key, lockTtl),
                 // Refers to the lock while it is locked, because an application may obtain it again to unlock it.
                 this::begin,
                 this::end);
+    }
+
+    private ThreadBoundLock clusterLock(String key, Duration lockTtl) {
+        if (isDismissed()) {
+            throw new CannotAcquireLockException(
+                    "lock '" + key + "' can't be acquired: the application is shutting down; stop this thread's work");
+        }
+        return new ThreadBoundLock(locks, keyPrefix + key, lockTtl);
     }
 
     /** Does nothing: the locks renew themselves. */

@@ -81,11 +81,16 @@ final class ChannelAllocator extends AbstractByteBufAllocator {
             return null;
         }
         if (pool == null) {
-            // One arena without caches per thread, which would keep memory, and would need finalizers.
-            int order = Integer.numberOfTrailingZeros(chunkBytes / PAGE_BYTES);
-            pool = new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, order, 0, 0, false);
+            pool = newPool();
         }
         return pool.directBuffer(initialCapacity, maxCapacity);
+    }
+
+    /** One arena without caches per thread, which would keep memory, and would need finalizers. */
+    @SuppressWarnings("deprecation") // Early releases of Netty 4.1 lack the constructor that replaces this one.
+    private PooledByteBufAllocator newPool() {
+        int order = Integer.numberOfTrailingZeros(chunkBytes / PAGE_BYTES);
+        return new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, order, 0, 0, 0, false);
     }
 
     /** The direct memory of the pool's chunks. */

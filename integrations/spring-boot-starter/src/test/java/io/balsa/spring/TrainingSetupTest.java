@@ -50,6 +50,18 @@ class TrainingSetupTest {
             return environment.getRequiredProperty("balsa.node-id");
         }
 
+        /** Its peer never starts, as in a build. */
+        @Bean
+        @ConditionalOnProperty("own")
+        CoordinationNode ownNode() {
+            return CoordinationNode.builder("own")
+                    .clusterId("shop")
+                    .member("own", TestPorts.address())
+                    .member("peer", TestPorts.address())
+                    .inMemory()
+                    .start();
+        }
+
         @Bean
         @ConditionalOnProperty("reads")
         String read(Session session) {
@@ -126,6 +138,13 @@ class TrainingSetupTest {
                 .contains("> node n1", "> locked")
                 .doesNotContain(ANNOUNCEMENT);
         assertThat(image.resolve("n1")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void aNodeThatTheApplicationDeclaresIsNeitherReplacedNorAwaited() throws Exception {
+        assertThat(train(0, "own=true balsa.cluster-id=shop"))
+                .contains("> node own")
+                .doesNotContain(STAND_IN);
     }
 
     /** Either wait would outlast the test. */

@@ -22,6 +22,7 @@ import io.balsa.statemachine.tracing.NodeTracing;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -64,6 +65,9 @@ public final class EmbeddedNode implements AutoCloseable {
     private static final String NO_LOCKS = "this is a training run (spring.context.exit=onRefresh), whose empty node"
             + " would exclude no other process; to use the configured cluster, set " + Launch.REDIRECT + "=false";
 
+    /** A stand-in is ready within milliseconds, unless the build's machine is overloaded. */
+    private static final Duration STAND_IN_WAIT = Duration.ofMinutes(1);
+
     private final BalsaProperties properties;
     private final NodeProperties more;
     /** The source of the properties of TLS, which a stand-in must not take from the application. */
@@ -89,7 +93,9 @@ public final class EmbeddedNode implements AutoCloseable {
         NodeProperties more = NodeProperties.of(environment);
         boolean isTraining = Launch.isTrainingRun(environment);
         boolean isTest = !isTraining && !properties.inMemory() && Launch.isTestOnRealData(environment);
-        if (isTest) {
+        if (isTraining) {
+            TrainingSetup.announce("it gets an empty node in memory, which opens no data directory and grants no lock");
+        } else if (isTest) {
             LOG.info(
                     "this test gets an empty node in memory, instead of the one in {}; to use that one, set {}=false",
                     properties.dataDirectory(),
@@ -176,6 +182,10 @@ public final class EmbeddedNode implements AutoCloseable {
         node = builder.start();
         closers.push(node::close);
         parts.forEach(configured -> configured.ifPresent(part -> closers.push(part.start(node))));
+        if (isTraining) {
+            // Beans may read from it while they are created.
+            node.awaitReady(STAND_IN_WAIT);
+        }
     }
 
     private static AuditLog openAuditLog(NodeProperties.Audit audit) {

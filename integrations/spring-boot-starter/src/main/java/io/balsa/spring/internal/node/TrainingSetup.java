@@ -30,13 +30,13 @@ final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentP
     private static final String SOURCE = "Balsa's training run";
     private static final String NODE_ID = "training";
 
-    /** The stand-in picks its own port. It is ready within milliseconds, and beans may read from it at once. */
+    /** The stand-in picks its own port. The session must not wait, since the application may declare its own node. */
     private static final Map<String, Object> OF_STAND_IN = Map.ofEntries(
             Map.entry("balsa.mode", "embedded"),
             Map.entry("balsa.cluster-id", "balsa"),
             Map.entry("balsa.node-id", NODE_ID),
             Map.entry("balsa.nodes", NODE_ID + "=127.0.0.1:1"),
-            Map.entry("balsa.wait-for-cluster", "1m"));
+            Map.entry("balsa.wait-for-cluster", "0s"));
 
     private static final Map<String, Object> OF_CLIENT = Map.of("balsa.wait-for-cluster", "0s");
 
@@ -58,8 +58,12 @@ final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentP
                 .addLast(new MapPropertySource(SOURCE + " (defaults)", Map.of("balsa.node-id", NODE_ID)));
         boolean isClient = isCompleteClient(Binder.get(environment));
         environment.getPropertySources().addFirst(new MapPropertySource(SOURCE, isClient ? OF_CLIENT : OF_STAND_IN));
-        // Logging is not set up before that.
-        event.getBootstrapContext().addCloseListener(_ -> announce(isClient));
+        if (isClient) {
+            // Logging is not set up before the bootstrap context closes.
+            event.getBootstrapContext()
+                    .addCloseListener(
+                            _ -> announce("the client does not wait for its cluster, and its imports are optional"));
+        }
     }
 
     private static boolean isCompleteClient(Binder binder) {
@@ -91,12 +95,11 @@ final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentP
         }
     }
 
-    private static void announce(boolean isClient) {
+    /** Logs what this run does differently from a real start. */
+    static void announce(String difference) {
         LOG.info(
                 "this is a training run (spring.context.exit=onRefresh), so {}; to start as configured, set {}=false",
-                isClient
-                        ? "the client does not wait for its cluster, and its imports are optional"
-                        : "it gets an empty node in memory, which opens no data directory and grants no lock",
+                difference,
                 Launch.REDIRECT);
         // Spring halts the JVM, which runs no hook that would write the line.
         Log.queue().flush();

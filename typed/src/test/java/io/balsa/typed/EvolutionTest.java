@@ -40,6 +40,7 @@ import io.balsa.typed.internal.state.TypedState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -309,10 +310,59 @@ class EvolutionTest {
         }
     }
 
+    @Tag("slow")
     @Test
-    void aRetiredFieldMayBeDeletedInTheNextBuildAndReturnsEmptyInARollback() {
-        fillAlone(false);
-        startAlone(BankBuilds.withState(WithRetiredField::new), false);
+    void whatIsRetiredKeepsWorkingWhileBuildsAreMixed() {
+        fillThree();
+        Replicated<Book> retiring = restart(1, BankBuilds.withState(WithRetiredField::new));
+        Replicated<Book> other = restart(2, BankBuilds.withState(WithRetiredConstant::new));
+        Replicated<Book> third = restart(3, Schema.of(Bank::new, Put.class, RetiredClose.class));
+
+        retiring.call(new Put("eve", false, 3));
+        other.call(new Put("joe", false, 1));
+        third.call(new RetiredClose("ann"));
+
+        assertAllAgree();
+        for (int number = 1; number <= 3; number++) {
+            Replicated<Book> rolledBack = restart(number, FIRST);
+            assertThat(totalOf(rolledBack)).isEqualTo(524);
+            assertThat(rolledBack.read(Book::ids)).containsExactlyInAnyOrder("bob", "eve", "joe");
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void aFieldIsRemovedByTwoRollingUpgrades() {
+        fillThree();
+        for (Supplier<Book> build : List.<Supplier<Book>>of(WithRetiredField::new, WithoutTotal::new)) {
+            for (int number = 1; number <= 3; number++) {
+                restart(number, BankBuilds.withState(build)).call(new Put("user" + number, true, 1));
+            }
+            awaitAdoption();
+            assertAllAgree();
+        }
+
+        assertThat(restart(1, BankBuilds.withState(WithoutTotal::new)).read(Book::ids))
+                .hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetiredConstantThatIsStillStoredAllowsARollback(boolean crashes) {
+        fillAlone(crashes);
+
+        startAlone(BankBuilds.withState(WithRetiredConstant::new), crashes).call(new Put("eve", true, 3));
+
+        Tier tier = startAlone(FIRST, crashes)
+                .read(book -> ((Bank) book).users.get("bob").tier());
+        assertThat(tier).isEqualTo(Tier.IRON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetiredFieldMayBeDeletedInTheNextBuildAndReturnsEmptyInARollback(boolean crashes) {
+        fillAlone(crashes);
+        startAlone(BankBuilds.withState(WithRetiredField::new), crashes);
         await().until(() -> members.running().getFirst().group().status().firstIndex() > 1);
 
         assertThat(startAlone(BankBuilds.withState(WithoutTotal::new), false).read(Book::ids))

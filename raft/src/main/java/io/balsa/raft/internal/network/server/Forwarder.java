@@ -18,9 +18,8 @@ import java.util.function.IntConsumer;
 /**
  * Forwards the requests of one client to the leader, if the client asks for it with {@link ClientRequest.Forward}.
  *
- * <p>{@link ForwardingConnection} decides on which connection a request travels.
- * A request is sent once and without its wrapper: it can't loop, only the client retries, and
- * the three outcomes stay exact.
+ * <p>{@link ForwardingConnection} decides on which connection a request travels. A request is sent without its wrapper,
+ * so it can't loop. Only the client retries one that the leader may have applied, so the three outcomes stay exact.
  *
  * <p>Public for the simulator. Used on one thread; responses may arrive on any.
  */

@@ -54,8 +54,9 @@ final class ForwardingConnection implements RaftConnection {
     public synchronized CompletableFuture<ClientResponse> submit(ClientRequest request) {
         Optional<CompletableFuture<ClientResponse>> upkeep = isClosed ? Optional.empty() : shared.trySubmit(request);
         if (upkeep.isPresent()) {
-            earlier = earlier.isDone() ? upkeep.get() : CompletableFuture.allOf(earlier, upkeep.get());
-            return upkeep.get();
+            CompletableFuture<ClientResponse> response = upkeep.get().thenCompose(first -> onOwnIfBusy(request, first));
+            earlier = earlier.isDone() ? response : CompletableFuture.allOf(earlier, response);
+            return response;
         }
         if (earlier.isDone() || RequestKind.of(request) == RequestKind.UPKEEP) {
             return submitOnOwn(request);
@@ -63,6 +64,16 @@ final class ForwardingConnection implements RaftConnection {
         CompletableFuture<CompletableFuture<ClientResponse>> passed = earlier.handle((_, _) -> submitOnOwn(request));
         earlier = passed;
         return passed.thenCompose(Function.identity());
+    }
+
+    /**
+     * A leader that is short of memory still admits a few keep-alives of each connection. On the shared one, other
+     * clients may have used those up. A busy leader has not applied the request, so it is safe to send it again.
+     */
+    private CompletableFuture<ClientResponse> onOwnIfBusy(ClientRequest request, ClientResponse response) {
+        return response instanceof ClientResponse.Busy
+                ? submitOnOwn(request)
+                : CompletableFuture.completedFuture(response);
     }
 
     private synchronized CompletableFuture<ClientResponse> submitOnOwn(ClientRequest request) {

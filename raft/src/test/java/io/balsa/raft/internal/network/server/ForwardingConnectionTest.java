@@ -128,6 +128,30 @@ class ForwardingConnectionTest {
     }
 
     @Test
+    void upkeepThatTheSharedConnectionHasNoCapacityForGetsOneAttemptOnTheClientsOwn() {
+        ForwardingConnection client = client();
+        CompletableFuture<ClientResponse> admitted = client.submit(UPKEEP);
+        CompletableFuture<ClientResponse> rejected = client.submit(UPKEEP);
+        ClientResponse busy = new ClientResponse.Busy("no memory");
+        shared.getFirst().responses.forEach(response -> response.complete(busy));
+        assertThat(own).singleElement().matches(connection -> connection.requests.size() == 2);
+
+        own.getFirst().responses.getFirst().complete(APPLIED);
+        own.getFirst().responses.getLast().complete(busy);
+        assertThat(admitted).isCompletedWithValue(APPLIED);
+        assertThat(rejected).isCompletedWithValue(busy);
+    }
+
+    @Test
+    void upkeepWithAnUnknownOutcomeIsNotSentAgain() {
+        CompletableFuture<ClientResponse> response = client().submit(UPKEEP);
+        ClientResponse unknown = new ClientResponse.Unknown("closed");
+        shared.getFirst().responses.getFirst().complete(unknown);
+        assertThat(response).isCompletedWithValue(unknown);
+        assertThat(own).isEmpty();
+    }
+
+    @Test
     void keepAlivesDoNotKeepTheClientsOwnConnectionOpen() {
         ForwardingConnection client = client();
         client.submit(write());

@@ -365,10 +365,18 @@ public final class MemberPoller {
 
     private void probed(String address, NodeId node) {
         probing.remove(address);
+        List<String> replaced = members.usable();
         if (members.probed(address, node)) {
             endpoints.reached(address);
         }
         publish(List.of());
+        if (standby != null) {
+            // A configured address may be another name of a learned one, and its node needs no second standby.
+            replaced.removeAll(members.usable());
+            replaced.remove(source);
+            endpoints.leader().ifPresent(replaced::remove);
+            disconnectIf(replaced::contains);
+        }
         updateStandby();
     }
 

@@ -49,6 +49,7 @@ class MemberPollerTest implements MemberPoller.Servers {
     private Function<String, ClientResponse> calls = address -> statuses.containsKey(address) ? ANSWER : DOWN;
     private boolean areOlder;
     private boolean redirects;
+    private boolean keepsStandbys;
     private int clients = 1;
     private List<String> shared = List.of();
     private RaftClient client;
@@ -83,6 +84,11 @@ class MemberPollerTest implements MemberPoller.Servers {
     @Override
     public List<String> shared() {
         return shared;
+    }
+
+    @Override
+    public Optional<MemberPoller.Standby> standby() {
+        return keepsStandbys ? Optional.of(new MemberPoller.Standby(_ -> false, _ -> {})) : Optional.empty();
     }
 
     private void connect(String... addresses) {
@@ -165,6 +171,21 @@ class MemberPollerTest implements MemberPoller.Servers {
         calls = address -> DOWN;
         client.giveUp(read(ReadConsistency.LOCAL), "one round is enough");
         return called;
+    }
+
+    @Test
+    void aNodeWithTwoNamesGetsOneStandbyConnection() {
+        keepsStandbys = true;
+        run("a", "b");
+        connect("a", "alias of b");
+        client.tryFirstAsLeader("a");
+        assertThat(read(ReadConsistency.LINEARIZABLE)).isCompleted();
+        assertThat(connected()).contains("b");
+
+        statuses.put("alias of b", statuses.get("b"));
+        timer.advance(12 * POLL_MILLIS);
+
+        assertThat(connected()).containsExactlyInAnyOrder("a", "alias of b");
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package io.balsa.statemachine.internal.client;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.ClientMachines;
@@ -37,14 +36,6 @@ public final class SessionConnector {
     /** Makes a session over a client. */
     private interface Opening {
         ClientSession open(RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime);
-    }
-
-    private record Members(ClientCluster cluster, boolean hasCredentials, Optional<MemberPoller.Standby> standby)
-            implements MemberPoller.Servers {
-        @Override
-        public CompletableFuture<Optional<NodeId>> identify(String address) {
-            return cluster.identify(address, hasCredentials);
-        }
     }
 
     public static Session connect(String addresses, SessionOptions options) {
@@ -113,8 +104,9 @@ public final class SessionConnector {
                 }
             }));
         }
-        Dispatcher.of(client)
-                .followMembers(new Members(cluster, options.credentials().isPresent(), standby));
+        MemberPoller.Servers members =
+                address -> cluster.identify(address, options.credentials().isPresent());
+        Dispatcher.of(client).followMembers(standby.map(it -> it.at(members)).orElse(members));
         Runnable closeClient = () -> {
             client.close();
             threads.close();

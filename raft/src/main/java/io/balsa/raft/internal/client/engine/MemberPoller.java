@@ -93,7 +93,22 @@ public final class MemberPoller {
      * @param onContact runs in the loop. It gets false when the client has no connection and a new attempt at each
      *     address has failed, and true when it has a connection again
      */
-    public record Standby(Predicate<String> isGreeted, Consumer<Boolean> onContact) {}
+    public record Standby(Predicate<String> isGreeted, Consumer<Boolean> onContact) {
+        /** Servers that are identified like the given ones, and at each of which the client keeps a connection. */
+        public Servers at(Servers identifying) {
+            return new Servers() {
+                @Override
+                public CompletableFuture<Optional<NodeId>> identify(String address) {
+                    return identifying.identify(address);
+                }
+
+                @Override
+                public Optional<Standby> standby() {
+                    return Optional.of(Standby.this);
+                }
+            };
+        }
+    }
 
     private final Dispatcher dispatcher;
     private final Endpoints endpoints;

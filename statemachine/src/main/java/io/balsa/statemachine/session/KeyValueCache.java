@@ -52,6 +52,9 @@ public final class KeyValueCache implements AutoCloseable {
     /** By name. Written under the lock of this object. */
     private volatile Map<String, KeyValue> copy = Map.of();
 
+    /** Whether the listeners are being called for the first values. Written by the watch's thread. */
+    private volatile boolean isTellingOfLoading;
+
     /** What an application has asked for. */
     private record Definition<T>(String name, ValueType<T> type, T fallback) {}
 
@@ -220,7 +223,14 @@ public final class KeyValueCache implements AutoCloseable {
      * @param listener gets the names whose value has changed, also those that have none any more
      */
     public Registration onChange(Consumer<? super Set<String>> listener) {
-        return listeners.add(listener);
+        // The loading ends a wait before it calls the listeners. For one that is added after that wait, it is no
+        // change.
+        boolean isLoaded = loaded.isDone();
+        return listeners.add(names -> {
+            if (!isLoaded || !isTellingOfLoading) {
+                listener.accept(names);
+            }
+        });
     }
 
     private void take(KeyChanges changes) {
@@ -245,11 +255,12 @@ public final class KeyValueCache implements AutoCloseable {
                             value.getValue().update(next.get(value.getKey().name())))
                     .toList();
         }
-        loaded.complete(null);
+        isTellingOfLoading = loaded.complete(null);
         calls.forEach(Runnable::run);
         if (!changed.isEmpty()) {
             listeners.call(Collections.unmodifiableSet(changed));
         }
+        isTellingOfLoading = false;
     }
 
     private static Set<String> union(Set<String> missed, Set<String> later) {

@@ -4,12 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.typed.SampleStates.Scene;
+import io.balsa.typed.internal.state.BuildSchema;
+import io.balsa.typed.internal.state.SchemaAccess;
+import io.balsa.typed.internal.state.TypedState;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,6 +58,7 @@ class StateShapesTest {
     static Stream<String> exact() {
         return Arrays.stream(SampleStates.class.getDeclaredClasses())
                 .filter(type -> Scene.class.isAssignableFrom(type) && !type.isInterface())
+                .filter(type -> type != SampleStates.HugeString.class)
                 .map(Class::getSimpleName)
                 .filter(name -> !REFUSED_AT_THE_START.containsKey(name)
                         && !REFUSED_IN_A_SNAPSHOT.containsKey(name)
@@ -125,6 +136,24 @@ class StateShapesTest {
         Scene restored = Snapshots.read(schema, Snapshots.write(schema, live));
 
         assertThat(String.valueOf(restored.go())).isNotEqualTo(String.valueOf(live.go()));
+    }
+
+    /** It exceeds Jackson's default limit. Its snapshot is a file, since the heap could not hold all copies. */
+    @Tag("slow")
+    @Test
+    void aHugeStringComesBack(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("snapshot");
+        BuildSchema<Scene> build = SchemaAccess.buildOf(Schema.of(() -> create("HugeString")));
+        try (DataOutputStream output = new DataOutputStream(Files.newOutputStream(file))) {
+            TypedState.adopted(build, filled("HugeString")).writeState(output);
+        }
+        TypedState<Scene> restored = new TypedState<>(build, _ -> {});
+
+        try (DataInputStream input = new DataInputStream(Files.newInputStream(file))) {
+            restored.readState(input);
+        }
+
+        assertThat(restored.value().go()).isEqualTo(101_000_000);
     }
 
     @Test

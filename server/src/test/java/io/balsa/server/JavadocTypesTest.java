@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class JavadocTypesTest {
     /** In the manual, these are HTTP headers, examples, or types of the JDK, JPA, Spring and jetcd. */
     private static final Set<String> HOMONYMS =
-            Set.of("Clock", "Counter", "Election", "Host", "Retry", "ServiceRegistry", "Version");
+            Set.of("Bank", "Clock", "Counter", "Election", "Host", "Retry", "ServiceRegistry", "Version");
 
     private static final List<PublicType> TYPES = find("<module>([^<]+?)(?:/pom\\.xml)?</module>", text("pom.xml"))
             .filter(module -> !text(module + "/pom.xml").contains("<maven.deploy.skip>true"))

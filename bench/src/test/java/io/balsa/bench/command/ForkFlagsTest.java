@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ForkFlagsTest {
     @Test
     void aForkInheritsTheUsersFlagsAndNoneOfTheLauncher() throws IOException {
-        List<String> ofLauncher = Pattern.compile("--(sun-misc|enable|add)-[\\w=/.-]+")
+        List<String> ofLauncher = Pattern.compile("--(sun-misc|enable|add)-[\\w-]+=[\\w=/.-]+")
                 .matcher(Files.readString(Path.of("../server/src/dist/lib/java.sh")))
                 .results()
                 .map(MatchResult::group)

@@ -2,7 +2,8 @@ package io.balsa.typed;
 
 /**
  * A change of a replicated state. Implement it with a record, whose components are the arguments. Every member applies
- * its own copy of the record, in the same order.
+ * its own copy of the record, in the same order. So the record's constructor also runs on every member and in every
+ * replay, and must be as deterministic as {@link #apply}.
  *
  * @param <S> the class of the state
  * @param <R> the type of the result; {@code Void} for none

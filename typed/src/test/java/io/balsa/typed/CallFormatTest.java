@@ -19,8 +19,10 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -228,6 +230,19 @@ class CallFormatTest {
         parcel.label = "a";
 
         assertThat(callAcross(new SendChanged(parcel), Send.class)).isEqualTo("a");
+    }
+
+    record Descending() implements Command<Shop, NavigableMap<String, Long>> {
+        @Override
+        public NavigableMap<String, Long> apply(Shop shop) {
+            return new TreeMap<>(shop.stock).descendingMap();
+        }
+    }
+
+    @Test
+    void aSortedResultNeverArrivesInAnotherOrder() {
+        assertThatThrownBy(() -> callAcross(new Descending(), Descending.class))
+                .hasMessageContaining("can keep its comparator");
     }
 
     record Anything() implements Command<Shop, Object> {

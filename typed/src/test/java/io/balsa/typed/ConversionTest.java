@@ -198,6 +198,76 @@ class ConversionTest {
                 .hasMessageContaining("lacks 'Chain is timed'");
     }
 
+    static final class Meter {
+        Meter() {}
+    }
+
+    static final class Plant {
+        final Meter meter = new Meter();
+        final Map<String, Long> old = new TreeMap<>();
+        Map<String, Long> sums;
+    }
+
+    @StoredAs("Meter")
+    static final class SizedMeter {
+        final long[] counts;
+
+        SizedMeter() {
+            this(4);
+        }
+
+        SizedMeter(int size) {
+            counts = new long[size];
+        }
+    }
+
+    @StoredAs("Plant")
+    static final class SizedPlant {
+        final SizedMeter meter = new SizedMeter(16);
+        final Map<String, Long> old = new TreeMap<>();
+        Map<String, Long> sums;
+    }
+
+    @StoredAs("Plant")
+    static final class SharingPlant {
+        final Meter meter = new Meter();
+        final Map<String, Long> old = new TreeMap<>();
+        Map<String, Long> sums;
+        Meter current = meter;
+    }
+
+    @StoredAs("Plant")
+    static final class RetiringPlant {
+        final Meter meter = new Meter();
+
+        @Retired
+        final Map<String, Long> old = new TreeMap<>();
+
+        Map<String, Long> sums;
+    }
+
+    @Test
+    void aFieldWhoseInitialValueCannotBeCopiedIsNamedBeforeTheLog() throws IOException {
+        byte[] snapshot = Snapshots.write(Schema.of(Plant::new), new Plant());
+
+        assertThatThrownBy(restored(Schema.of(SizedPlant::new), snapshot)::plan)
+                .hasMessageStartingWith("Meter.counts: another constructor");
+        assertThatThrownBy(restored(Schema.of(SharingPlant::new), snapshot)::plan)
+                .hasMessageStartingWith("Plant.current: its initial value shares an object with Plant.meter");
+    }
+
+    @Test
+    void aRetiredFieldTakesNothingFromAFieldThatSharesItsObject() throws IOException {
+        Plant plant = new Plant();
+        plant.old.put("ann", 5L);
+        plant.sums = plant.old;
+        var state = restored(Schema.of(RetiringPlant::new), Snapshots.write(Schema.of(Plant::new), plant));
+
+        state.apply(state.plan().command().orElseThrow());
+
+        assertThat(state.value().sums).containsEntry("ann", 5L);
+    }
+
     @Test
     void anAdoptionOfAnotherBaseHasNoEffect() throws IOException {
         var schema = Schema.of(BankBuilds.Bank::new);

@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -1377,7 +1378,7 @@ final class SampleStates {
     }
 
     static final class Tags {
-        final Set<String> all = new TreeSet<>(Comparator.comparing(String::length));
+        final Set<String> all = new TreeSet<>(Comparator.comparingInt(String::length));
 
         @Override
         public boolean equals(Object other) {
@@ -1556,6 +1557,105 @@ final class SampleStates {
         @Override
         public Object go() {
             return m.size();
+        }
+    }
+
+    static class RankedByFieldWithOwnOrder implements Scene {
+        final Map<String, Long> scores = new TreeMap<>(Comparator.comparing(String::strip));
+        final Set<String> ranking =
+                new TreeSet<>(Comparator.<String, Long>comparing(name -> scores.getOrDefault(name, 0L))
+                        .thenComparing(name -> name));
+
+        @Override
+        public void fill() {
+            scores.putAll(Map.of("a", 2L, "b", 1L));
+            ranking.addAll(List.of("a", "b"));
+        }
+
+        @Override
+        public Object go() {
+            return ranking;
+        }
+    }
+
+    static class LoweredLimit extends EvictsByLaterField {
+        @Override
+        public void fill() {
+            super.fill();
+            limit = 1;
+        }
+    }
+
+    static final class Seat {
+        Person guest;
+        int row;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Seat seat && guest.equals(seat.guest) && row == seat.row;
+        }
+
+        @Override
+        public int hashCode() {
+            return guest.hashCode() + row;
+        }
+    }
+
+    static class KeysThatDifferByAnObject implements Scene {
+        final Set<Seat> seats = new HashSet<>();
+
+        @Override
+        public void fill() {
+            for (String name : List.of("a", "b")) {
+                Seat seat = new Seat();
+                seat.guest = new Person();
+                seat.guest.name = name;
+                seats.add(seat);
+            }
+        }
+
+        @Override
+        public Object go() {
+            return seats.size();
+        }
+    }
+
+    static final class Invoice {
+        final List<Position> all = new ArrayList<>();
+        final Set<Position> open = new HashSet<>();
+        Person owner;
+    }
+
+    static final class Position {
+        Invoice invoice;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Position position && invoice.equals(position.invoice);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hashCode(invoice.owner);
+        }
+    }
+
+    static class KeyThatReadsItsUnfinishedParent implements Scene {
+        final Invoice invoice = new Invoice();
+
+        @Override
+        public void fill() {
+            invoice.owner = new Person();
+            invoice.owner.name = "ann";
+            Position position = new Position();
+            position.invoice = invoice;
+            invoice.all.add(position);
+            invoice.open.add(position);
+        }
+
+        @Override
+        public Object go() {
+            return invoice.open.contains(invoice.all.getFirst());
         }
     }
 }

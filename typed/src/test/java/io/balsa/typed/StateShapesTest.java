@@ -49,6 +49,7 @@ class StateShapesTest {
             "ChangingConstructor", "Salted.s: the constructor changes it again",
             "CheckedThenEmptied", "CheckedThenEmptied.c: the constructor of Cart throws",
             "SharesWithCopyingRecord", "SharesWithCopyingRecord.b: its object is shared with a record",
+            "LoweredLimit", "LoweredLimit.cache: a restore would evict its eldest entry",
             "TiesInHashSet", "TiesInHashSet.s: two of its keys have the same content",
             "ReadOnlyView", "ReadOnlyView.l: it holds a java.util.Collections$Unmodifiable");
 

@@ -152,7 +152,34 @@ public final class ClassCodec extends MutableCodec {
      */
     public Map<String, byte[]> initialValues(Predicate<SchemaLine> before, Predicate<SchemaLine> after) {
         List<StoredMember> added = only(member -> after.test(member.line()) && !before.test(member.line()));
-        return added.isEmpty() ? Map.of() : Map.of(name(), bytesOf(added, factory.get(), after));
+        if (added.isEmpty()) {
+            return Map.of();
+        }
+        Object fresh = factory.get();
+        added.forEach(member -> MemberList.run(_ -> requireAddable(member, fresh, before), member));
+        return Map.of(name(), bytesOf(added, fresh, after));
+    }
+
+    /** An adoption gives each object a copy of an added field's initial value, which must be possible and exact. */
+    private void requireAddable(StoredMember member, Object fresh, Predicate<SchemaLine> before) {
+        boolean hasShape = member.codec() instanceof ArrayCodec || member.codec() instanceof ClassCodec;
+        if (member.isFinal()
+                && hasShape
+                && hasOtherConstructors
+                && before.test(components().getFirst().line())) {
+            throw new UnfitValueException("another constructor may give it another size; remove 'final'");
+        }
+        Cbor.bytes(to -> {
+            ValueWriter out = ValueWriter.ofSnapshot(to, _ -> true);
+            out.number(fresh, true);
+            writeByPosition(List.of(member), fresh, fresh, out);
+            for (StoredMember kept : only(it -> before.test(it.line()))) {
+                if (out.hasWritten(kept.in(fresh))) {
+                    throw new UnfitValueException("its initial value shares an object with " + kept.path()
+                            + "; let it begin empty, and fill it by a command");
+                }
+            }
+        });
     }
 
     private List<StoredMember> only(Predicate<StoredMember> test) {
@@ -199,7 +226,8 @@ public final class ClassCodec extends MutableCodec {
     }
 
     private void reset(Object owner, Conversion conversion) {
-        List<StoredMember> dropped = only(member -> conversion.drops(member.line()));
+        // The object of a final field stays as it is, since a field that is kept may hold it too.
+        List<StoredMember> dropped = only(member -> conversion.drops(member.line()) && !member.isFinal());
         if (!dropped.isEmpty()) {
             assign(dropped, owner, bytesOf(dropped, factory.get(), _ -> true), _ -> true);
         }

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.codec;
 
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collections;
@@ -51,16 +52,36 @@ final class CollectionChecks {
         if (value.getClass() != initial.getClass() || classOf(comparatorOf(value)) != classOf(comparatorOf(initial))) {
             throw new UnfitValueException("the constructor without parameters makes another class or order");
         }
+        if (value instanceof LinkedHashMap<?, ?> map && !map.isEmpty() && wouldEvict(map.firstEntry(), map)) {
+            throw new UnfitValueException("a restore would evict its eldest entry; remove the entries that are due");
+        }
         return kind;
+    }
+
+    /** A put evicts only one entry, so a map may hold more than a refill would leave in it. */
+    private static boolean wouldEvict(Map.Entry<?, ?> eldest, Map<?, ?> map) {
+        for (Class<?> type = map.getClass(); !TypeWalk.isOfJdk(type); type = type.getSuperclass()) {
+            try {
+                Method hook = type.getDeclaredMethod("removeEldestEntry", Map.Entry.class);
+                return hook.trySetAccessible() && (boolean) hook.invoke(map, eldest);
+            } catch (NoSuchMethodException _) {
+                // A superclass may have it.
+            } catch (ReflectiveOperationException e) {
+                throw new UnfitValueException("its removeEldestEntry throws " + e.getCause(), e, false);
+            }
+        }
+        return false;
     }
 
     /** For a final field of a class with several constructors, each of which may set its collection up differently. */
     static void requireSameSetup(Object value, Object initial) {
-        boolean isSame = value.getClass() == initial.getClass()
-                && Objects.equals(comparatorOf(value), comparatorOf(initial))
-                && (TypeWalk.isOfJdk(value.getClass()) || !hasCapturedVariables(value.getClass()))
-                && !(value instanceof LinkedHashMap<?, ?> map
-                        && isInAccessOrder(map) != isInAccessOrder((LinkedHashMap<?, ?>) initial));
+        boolean isSame =
+                value.getClass() == initial.getClass() && Objects.equals(comparatorOf(value), comparatorOf(initial));
+        if (!TypeWalk.isOfJdk(value.getClass())) {
+            isSame &= !hasCapturedVariables(value.getClass());
+        } else if (isSame && value instanceof LinkedHashMap<?, ?> map) {
+            isSame = isInAccessOrder(map) == isInAccessOrder((LinkedHashMap<?, ?>) initial);
+        }
         if (!isSame) {
             throw new UnfitValueException(
                     "a restore calls the constructor without parameters, which may give it another order or limit;"
@@ -103,12 +124,8 @@ final class CollectionChecks {
     @SuppressWarnings({"unchecked", "NonApiType"})
     private static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
         var map = (LinkedHashMap<Object, Object>) (given.size() < 2 ? given.clone() : given);
-        // A subclass may evict what is added.
-        for (int i = 0; i < 2 && map.size() < 2; i++) {
+        while (map.size() < 2) {
             map.put(new Object(), null);
-        }
-        if (map.size() < 2) {
-            return false;
         }
         Map.Entry<Object, Object> first = map.firstEntry();
         Object value = map.get(first.getKey());

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
@@ -30,6 +31,9 @@ import tools.jackson.core.JsonToken;
 @SuppressWarnings("unchecked") // The walk has made the codecs of the keys and values from the type arguments.
 final class CollectionCodec extends MutableCodec {
     private static final Set<Class<?>> NATURALLY_SORTED = Set.of(String.class, Long.class, Integer.class, UUID.class);
+
+    /** How many objects deep a sort key may have to look before two keys differ. */
+    private static final int MAX_SORT_OBJECTS = 3;
 
     private static final int MAX_EQUAL_HASHES = 500;
 
@@ -82,7 +86,7 @@ final class CollectionCodec extends MutableCodec {
             if (kind == CollectionKind.ARRAY_AS_LIST) {
                 out.to.writeNumber(sizeOf(value));
             }
-        } else if (initial == null && ofMessages.type.isInstance(value)) {
+        } else if (initial == null && ofMessages.isSorted()) {
             CollectionChecks.requireNaturalOrder(value);
         }
         boolean sorts = kind != null && kind.isHashed() && sizeOf(value) > 1;
@@ -108,18 +112,24 @@ final class CollectionCodec extends MutableCodec {
                     keyOf, Comparator.nullsFirst((a, b) -> ((Comparable<Object>) a).compareTo(b))));
             return list;
         }
-        List<SortedItem<T>> list = items.stream()
-                .map(item -> new SortedItem<>(out.sortKeyOf(keyOf.apply(item), keys), item))
-                .sorted((a, b) -> Arrays.compareUnsigned(a.key(), b.key()))
-                .toList();
-        for (int i = 1; out.isSnapshot() && i < list.size(); i++) {
-            if (Arrays.equals(list.get(i - 1).key(), list.get(i).key()) && storesWholeKeys(out.schema)) {
-                throw new UnfitValueException(
-                        "two of its keys have the same content, so their order is undefined; use a"
-                                + " LinkedHashSet or LinkedHashMap");
+        for (int objects = 1; ; objects++) {
+            int limit = objects;
+            List<SortedItem<T>> list = items.stream()
+                    .map(item -> new SortedItem<>(out.sortKeyOf(keyOf.apply(item), keys, limit), item))
+                    .sorted((a, b) -> Arrays.compareUnsigned(a.key(), b.key()))
+                    .toList();
+            boolean hasTie = out.isSnapshot()
+                    && IntStream.range(1, list.size())
+                            .anyMatch(i -> Arrays.equals(
+                                    list.get(i - 1).key(), list.get(i).key()));
+            if (!hasTie || (objects == MAX_SORT_OBJECTS && !storesWholeKeys(out.schema))) {
+                return list.stream().map(SortedItem::item).collect(Collectors.toCollection(ArrayList::new));
+            }
+            if (objects == MAX_SORT_OBJECTS) {
+                throw new UnfitValueException("two of its keys have the same content, so their order is undefined;"
+                        + " use a LinkedHashSet or LinkedHashMap");
             }
         }
-        return list.stream().map(SortedItem::item).collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** Otherwise keys may differ only in a member that the group has not adopted. They merge, as in the old build. */
@@ -190,7 +200,8 @@ final class CollectionCodec extends MutableCodec {
         int expected = count;
         Runnable refill = () -> requireSize(replaceContent(target, kept), expected, in);
         if (hasCycle) {
-            fillForNow(target, kept);
+            // The constructor of a record may look at the collection, or copy it, before the end of the snapshot.
+            ValueReader.attempt(refill);
             in.afterAll(refill);
         } else if (waitsForOwner) {
             in.afterOwner(refill);
@@ -200,15 +211,6 @@ final class CollectionCodec extends MutableCodec {
             requireSize(target, expected, in);
         }
         return in.end(id, isImmutable ? kind.complete(target) : target);
-    }
-
-    /** The constructor of a record may look at the collection, or copy it, before the end of the snapshot. */
-    private void fillForNow(Object target, List<Item> items) {
-        try {
-            replaceContent(target, items);
-        } catch (RuntimeException _) {
-            // The keys or the comparator need a field that is still missing.
-        }
     }
 
     private void requireSize(Object target, int expected, ValueReader in) {

@@ -17,6 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.Stack;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -120,6 +122,12 @@ enum CollectionKind {
 
     boolean isImmutable() {
         return type.isInterface();
+    }
+
+    boolean isSorted() {
+        return SortedSet.class.isAssignableFrom(type)
+                || SortedMap.class.isAssignableFrom(type)
+                || this == PRIORITY_QUEUE;
     }
 
     /** Whether equal collections may iterate in different orders. */

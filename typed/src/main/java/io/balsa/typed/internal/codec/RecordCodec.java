@@ -112,7 +112,7 @@ public final class RecordCodec extends Codec {
 
     /** Queues and most classes have no {@code equals}. */
     private static boolean hasSameContent(Object one, Object other, Codec codec, ValueWriter out) {
-        return Objects.deepEquals(out.sortKeyOf(one, codec), out.sortKeyOf(other, codec));
+        return Objects.deepEquals(out.sortKeyOf(one, codec, 1), out.sortKeyOf(other, codec, 1));
     }
 
     @Override

@@ -143,13 +143,13 @@ public final class ValueReader {
 
     Object reference() {
         int id = from.getIntValue();
-        if (unfinished.get(id)) {
+        if (unfinished.get(id) || cycles > 0) {
             cycles++;
         }
         return objects.get(id);
     }
 
-    /** How many references so far led to an object whose content was still being read. */
+    /** How many references so far may lead to an object that is still being read, if only through others. */
     long cycles() {
         return cycles;
     }
@@ -181,8 +181,21 @@ public final class ValueReader {
         content.run();
         if (afterOwner.size() > first) {
             List<Runnable> own = afterOwner.subList(first, afterOwner.size());
+            if (own.size() > 1) {
+                // The order of one may depend on the content of another.
+                own.forEach(ValueReader::attempt);
+            }
             own.forEach(Runnable::run);
             own.clear();
+        }
+    }
+
+    /** Runs a filling that will be repeated. Its keys or its comparator may need something that is still missing. */
+    static void attempt(Runnable filling) {
+        try {
+            filling.run();
+        } catch (RuntimeException _) {
+            // The repetition reports what still fails.
         }
     }
 

@@ -35,8 +35,8 @@ public final class ValueWriter {
 
     private final boolean isSortKey;
 
-    /** Whether a sort key is within an object of a class. */
-    private boolean isInObject;
+    /** How many more objects of classes may be nested. Only a sort key is limited, since they may form cycles. */
+    private int objectsLeft = Integer.MAX_VALUE;
 
     private int nextId;
     private int depth;
@@ -59,11 +59,11 @@ public final class ValueWriter {
     }
 
     /** The bytes by which a key of a hash collection is sorted. */
-    byte[] sortKeyOf(Object key, Codec codec) {
+    byte[] sortKeyOf(Object key, Codec codec, int maxObjects) {
         return MessageStreams.write(bytes -> {
             ValueWriter out = new ValueWriter(bytes, schema, null, true);
             out.depth = isSortKey ? depth : 0;
-            out.isInObject = isInObject;
+            out.objectsLeft = isSortKey ? objectsLeft : maxObjects;
             codec.write(key, out);
         });
     }
@@ -76,15 +76,15 @@ public final class ValueWriter {
         return orders.computeIfAbsent(members, it -> it.orderIn(schema));
     }
 
-    /** Writes an object of a class. A sort key leaves out the objects within one, since they may form cycles. */
+    /** Writes an object of a class. A sort key leaves out those that lie too deep. */
     void writeObject(Runnable content) {
-        if (isInObject) {
+        if (objectsLeft == 0) {
             to.writeNull();
             return;
         }
-        isInObject = isSortKey;
+        objectsLeft--;
         content.run();
-        isInObject = false;
+        objectsLeft++;
     }
 
     /** Notes the object of a final field, which an earlier member of its owner may lead to. */

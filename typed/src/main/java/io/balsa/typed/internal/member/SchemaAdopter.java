@@ -169,7 +169,7 @@ final class SchemaAdopter implements AutoCloseable {
             return false;
         } catch (RuntimeException failure) {
             // The application's constructor runs for the initial values.
-            noteObstacle(progress.get().schema(), "its initial values can't be written: " + failure);
+            noteObstacle(progress.get().schema(), "its initial values can't be written: " + failure.getMessage());
             return true;
         }
         ClientResponse response = plan.command().map(this::append).orElse(null);

@@ -35,7 +35,15 @@ class LibrariesIT {
     private static final String TOLERATED = "netty-all-4.1.34.Final protobuf-java-3.24.0 agrona-0.9.35 slf4j-api-1.7.5";
 
     private static final List<String> MODULES = List.of(
-            "raft", "statemachine", "backends", "lock", "discovery", "cap", "transaction", "verification/testing");
+            "raft",
+            "typed",
+            "statemachine",
+            "backends",
+            "lock",
+            "discovery",
+            "cap",
+            "transaction",
+            "verification/testing");
 
     /** What {@code Starts} tries, each with the needs by which the tests name it. */
     private static final Map<String, List<String>> KINDS = Map.ofEntries(

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -66,13 +67,19 @@ final class KeyedCluster implements AutoCloseable {
         String nodes = IntStream.range(0, NODES)
                 .mapToObj(node -> "  - {id: " + id(node) + ", address: " + HOST + ", port: " + ports.get(node) + "}")
                 .collect(Collectors.joining("\n"));
-        return """
+        return String.format(
+                Locale.ROOT,
+                """
                 cluster: {id: bench, key: '%s'}
                 node: {id: %s, data_directory: '%s', client_port: %s}
                 nodes:
                 %s
-                """
-                .formatted(file("cluster.key"), id(self), file(id(self)), ports.get(NODES + self), nodes);
+                """,
+                file("cluster.key"),
+                id(self),
+                file(id(self)),
+                ports.get(NODES + self),
+                nodes);
     }
 
     private static String id(int node) {

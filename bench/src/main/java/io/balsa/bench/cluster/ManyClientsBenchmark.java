@@ -176,7 +176,7 @@ public class ManyClientsBenchmark extends OwnJvmBenchmark {
     /** Takes the locks, and restarts the followers if the fault is a rolling restart. */
     @Setup(Level.Iteration)
     public void prepare() throws IOException, InterruptedException {
-        holders.parallelStream().forEach(client -> client.hold(Duration.ofSeconds(lockSeconds)));
+        holders.forEach(client -> client.hold(Duration.ofSeconds(lockSeconds)));
         leader = cluster.leader();
         if (fault == Fault.ROLLING_RESTART) {
             for (int i = 1; i < KeyedCluster.NODES; i++) {

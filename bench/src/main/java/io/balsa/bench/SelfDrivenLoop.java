@@ -16,14 +16,14 @@ abstract class SelfDrivenLoop implements ClosedLoop {
 
     private final int outstanding;
     private final AtomicLong over = new AtomicLong();
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private volatile boolean ended;
     private boolean begun;
     private long counted;
     private long known;
 
-    /** @param outstanding how many operations are under way */
+    /** @param outstanding how many operations are in flight */
     SelfDrivenLoop(int outstanding) {
         this.outstanding = outstanding;
     }
@@ -44,7 +44,7 @@ abstract class SelfDrivenLoop implements ClosedLoop {
     private void begin(Window.Operation operation, Latencies latencies) {
         begun = true;
         ended = false;
-        underWay.set(outstanding);
+        inFlight.set(outstanding);
         for (int i = 0; i < outstanding; i++) {
             startChain(operation, latencies);
         }
@@ -87,7 +87,7 @@ abstract class SelfDrivenLoop implements ClosedLoop {
                 return true;
             }
         }
-        underWay.decrementAndGet();
+        inFlight.decrementAndGet();
         return false;
     }
 
@@ -96,9 +96,9 @@ abstract class SelfDrivenLoop implements ClosedLoop {
         ended = true;
         begun = false;
         long began = System.nanoTime();
-        while (underWay.get() > 0) {
+        while (inFlight.get() > 0) {
             if (System.nanoTime() - began >= DRAIN_NANOS) {
-                throw new TimeoutException(underWay.get() + " operations are still under way");
+                throw new TimeoutException(inFlight.get() + " operations are still in flight");
             }
             LockSupport.parkNanos(this, LOOK_NANOS);
         }

@@ -15,7 +15,7 @@ public interface Timed {
      * All members get the same calls. It may change the state, under the rules of {@link Command#apply}.
      *
      * @param index the index in the log. It is larger at each call, so it can serve as a fencing token
-     * @param timeMillis the group's own time. It begins near 0, never goes back, and stands still while there is no
+     * @param timeMillis the group's own time. It begins near 0, never goes back, and pauses while there is no
      *     leader. If you need the calendar time, put it into the command
      */
     void advance(long index, long timeMillis);

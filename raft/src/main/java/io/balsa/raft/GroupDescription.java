@@ -1,22 +1,17 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.internal.group.settings.GroupSettings;
 import io.balsa.raft.internal.platform.pools.RetryingExecutor;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.tls.InsecureMode;
 import io.balsa.raft.tls.TlsOptions;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /**
- * The settings of a node that takes part in one group or in many. Compiled programs link to the name of this class.
+ * The settings of a node that takes part in one group or in many.
  *
  * @param <B> the builder itself
  */
@@ -119,88 +114,5 @@ abstract class GroupDescription<B extends GroupDescription<B>> extends NodeBuild
     public B options(UnaryOperator<RaftOptions.Builder> change) {
         description().options = Objects.requireNonNull(change, "change");
         return self();
-    }
-
-    // The following overrides only narrow the return type, to which programs of earlier releases link. A new setting
-    // of NodeBuilder needs none.
-
-    @Override
-    public B member(String nodeId, String address) {
-        return super.member(nodeId, address);
-    }
-
-    @Override
-    public B metadata(String nodeId, Map<String, String> metadata) {
-        return super.metadata(nodeId, metadata);
-    }
-
-    @Override
-    public B dataDirectory(Path directory) {
-        return super.dataDirectory(directory);
-    }
-
-    @Override
-    public B logStorage(LogStorageKind kind) {
-        return super.logStorage(kind);
-    }
-
-    @Override
-    public B inMemory() {
-        return super.inMemory();
-    }
-
-    @Override
-    public B clusterId(String newClusterId) {
-        return super.clusterId(newClusterId);
-    }
-
-    @Override
-    public B listenHost(String host) {
-        return super.listenHost(host);
-    }
-
-    @Override
-    public B maxConnections(int max) {
-        return super.maxConnections(max);
-    }
-
-    @Override
-    public B tls(TlsOptions options) {
-        return super.tls(options);
-    }
-
-    @Override
-    public B insecure() {
-        return super.insecure();
-    }
-
-    @Override
-    public B insecure(InsecureMode mode) {
-        return super.insecure(mode);
-    }
-
-    @Override
-    public B nodeNames(String... names) {
-        return super.nodeNames(names);
-    }
-
-    @Override
-    public B encryption(EncryptionKeys keys) {
-        return super.encryption(keys);
-    }
-
-    @Override
-    public B encryption(String key, String... earlierKeys) {
-        return super.encryption(key, earlierKeys);
-    }
-
-    @Override
-    public B join() {
-        return super.join();
-    }
-
-    @Override
-    public B unsafeFoundWithout(String nodeId) {
-        return super.unsafeFoundWithout(nodeId);
     }
 }

@@ -22,9 +22,6 @@ import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.Verification;
-import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.tls.InsecureMode;
-import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.assembly.NodeAssembly;
@@ -35,7 +32,6 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.tracing.NodeTracing;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -441,84 +437,6 @@ public final class CoordinationNode implements AutoCloseable {
          */
         public CoordinationNode start() {
             return new CoordinationNode(NodeAssembly.start(description));
-        }
-
-        // The following overrides only narrow the return type, to which programs of earlier releases link.
-        // A new setting of NodeBuilder needs none.
-
-        @Override
-        public Builder member(String nodeId, String address) {
-            return super.member(nodeId, address);
-        }
-
-        @Override
-        public Builder metadata(String nodeId, Map<String, String> metadata) {
-            return super.metadata(nodeId, metadata);
-        }
-
-        @Override
-        public Builder dataDirectory(Path directory) {
-            return super.dataDirectory(directory);
-        }
-
-        @Override
-        public Builder logStorage(LogStorageKind kind) {
-            return super.logStorage(kind);
-        }
-
-        @Override
-        public Builder clusterId(String newClusterId) {
-            return super.clusterId(newClusterId);
-        }
-
-        @Override
-        public Builder listenHost(String host) {
-            return super.listenHost(host);
-        }
-
-        @Override
-        public Builder maxConnections(int max) {
-            return super.maxConnections(max);
-        }
-
-        @Override
-        public Builder tls(TlsOptions options) {
-            return super.tls(options);
-        }
-
-        @Override
-        public Builder insecure() {
-            return super.insecure();
-        }
-
-        @Override
-        public Builder insecure(InsecureMode mode) {
-            return super.insecure(mode);
-        }
-
-        @Override
-        public Builder nodeNames(String... names) {
-            return super.nodeNames(names);
-        }
-
-        @Override
-        public Builder encryption(EncryptionKeys keys) {
-            return super.encryption(keys);
-        }
-
-        @Override
-        public Builder encryption(String key, String... earlierKeys) {
-            return super.encryption(key, earlierKeys);
-        }
-
-        @Override
-        public Builder join() {
-            return super.join();
-        }
-
-        @Override
-        public Builder unsafeFoundWithout(String nodeId) {
-            return super.unsafeFoundWithout(nodeId);
         }
     }
 }

@@ -4,15 +4,9 @@ import io.balsa.raft.core.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Connects the {@link LocalTransport}s and {@link LocalGroupTransports} of one JVM by their node ids. Thread-safe. */
+/** Connects the {@link LocalTransport}s of one JVM by their node ids. Thread-safe. */
 public final class LocalNetwork {
     private final Map<NodeId, LocalTransport> started = new ConcurrentHashMap<>();
-    private final Map<String, LocalNetwork> groups = new ConcurrentHashMap<>();
-
-    /** The separate network of one group. */
-    LocalNetwork ofGroup(String group) {
-        return groups.computeIfAbsent(group, unused -> new LocalNetwork());
-    }
 
     void join(LocalTransport transport) {
         if (started.putIfAbsent(transport.self(), transport) != null) {

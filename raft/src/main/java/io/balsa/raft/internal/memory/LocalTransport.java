@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 
 /**
  * Passes messages to other nodes of the same JVM as objects, without encoding them. The sender's thread puts each message
@@ -20,7 +19,6 @@ public final class LocalTransport implements Transport {
 
     private final LocalNetwork network;
     private final NodeId self;
-    private final Consumer<LocalTransport> onClose;
     /** For each peer, whether it was reported as unreachable since it last accepted a message. */
     private final Map<NodeId, AtomicBoolean> unreachable = new ConcurrentHashMap<>();
 
@@ -29,13 +27,8 @@ public final class LocalTransport implements Transport {
 
     /** @param network shared by all nodes that communicate */
     public LocalTransport(LocalNetwork network, NodeId self) {
-        this(network, self, closed -> {});
-    }
-
-    LocalTransport(LocalNetwork network, NodeId self, Consumer<LocalTransport> onClose) {
         this.network = Objects.requireNonNull(network, "network");
         this.self = Objects.requireNonNull(self, "self");
-        this.onClose = onClose;
     }
 
     NodeId self() {
@@ -113,6 +106,5 @@ public final class LocalTransport implements Transport {
     public void close() {
         closed = true;
         network.leave(this);
-        onClose.accept(this);
     }
 }

@@ -22,7 +22,7 @@ import java.util.OptionalInt;
  */
 public abstract class NodeBuilder<B extends NodeBuilder<B>> {
     static {
-        NodeBuilderAccess.register(builder -> builder.settings);
+        NodeBuilderAccess.install(builder -> builder.settings);
     }
 
     final NodeSettings settings;

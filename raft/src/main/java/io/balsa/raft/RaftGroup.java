@@ -50,7 +50,7 @@ import java.util.function.Supplier;
  */
 public final class RaftGroup<M> implements AutoCloseable {
     static {
-        StateLayerAccess.register(group -> group.member.layer());
+        StateLayerAccess.install(group -> group.member.layer());
     }
 
     private final RunningMember<M> member;

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  */
 public final class Schema<S> {
     static {
-        SchemaAccess.register(schema -> schema.build);
+        SchemaAccess.install(schema -> schema.build);
     }
 
     private final BuildSchema<S> build;

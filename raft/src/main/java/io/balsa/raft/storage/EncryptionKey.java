@@ -22,7 +22,7 @@ public final class EncryptionKey {
     private static final String CIPHER = "AES";
 
     static {
-        EncryptionKeyAccess.register(EncryptionKey::derive);
+        EncryptionKeyAccess.install(EncryptionKey::derive);
     }
 
     private final byte[] secret;

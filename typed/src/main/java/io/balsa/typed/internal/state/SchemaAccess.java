@@ -10,7 +10,7 @@ public final class SchemaAccess {
 
     private SchemaAccess() {}
 
-    public static void register(Function<Schema<?>, BuildSchema<?>> buildOfSchema) {
+    public static void install(Function<Schema<?>, BuildSchema<?>> buildOfSchema) {
         builds = buildOfSchema;
     }
 

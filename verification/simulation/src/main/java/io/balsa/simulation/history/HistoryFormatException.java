@@ -1,6 +1,5 @@
 package io.balsa.simulation.history;
 
-import io.balsa.simulation.internal.history.HistoryFormatAccess;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -8,13 +7,10 @@ import java.util.Locale;
 public class HistoryFormatException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    static {
-        HistoryFormatAccess.register(HistoryFormatException::new);
-    }
-
     private final int line;
 
-    private HistoryFormatException(String source, int line, String reason, Throwable cause) {
+    /** Names the source, the line from 1, and what is wrong with it. The cause may be null. */
+    public HistoryFormatException(String source, int line, String reason, Throwable cause) {
         super(String.format(Locale.ROOT, "%s:%d: %s", source, line, reason), cause);
         this.line = line;
     }

@@ -11,7 +11,7 @@ public final class StateLayerAccess {
 
     private StateLayerAccess() {}
 
-    public static void register(Function<RaftGroup<?>, Optional<StateLayer>> layerOfGroup) {
+    public static void install(Function<RaftGroup<?>, Optional<StateLayer>> layerOfGroup) {
         layers = layerOfGroup;
     }
 

@@ -11,7 +11,7 @@ public final class NodeBuilderAccess {
 
     private NodeBuilderAccess() {}
 
-    public static void register(Function<NodeBuilder<?>, NodeSettings> settingsOfBuilder) {
+    public static void install(Function<NodeBuilder<?>, NodeSettings> settingsOfBuilder) {
         settings = settingsOfBuilder;
     }
 

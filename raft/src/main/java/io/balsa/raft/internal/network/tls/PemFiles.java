@@ -43,7 +43,7 @@ public final class PemFiles {
 
     /** The failure for a file that was read, but can't serve its purpose. The cause may be null. */
     public static TlsFileException unusable(Path file, String problem, Throwable cause) {
-        return TlsFileExceptionAccess.create(file, problem, cause);
+        return new TlsFileException(file, problem, cause);
     }
 
     /** All certificates of a file, in its order. There is at least one. */
@@ -176,8 +176,7 @@ public final class PemFiles {
         } catch (IOException e) {
             // The cause would quote the path too.
             throw SecretPaths.mayBeKey(file.toString())
-                    ? TlsFileExceptionAccess.create(
-                            SecretPaths.namesNoFile("the setting for the cluster key or a TLS file"))
+                    ? new TlsFileException(SecretPaths.namesNoFile("the setting for the cluster key or a TLS file"))
                     : unusable(file, whyUnreadable(file, e), e);
         }
         if (content.length > MAX_BYTES) {

@@ -15,7 +15,7 @@ public final class EncryptionKeyAccess {
 
     private EncryptionKeyAccess() {}
 
-    public static void register(Derivation ofKeys) {
+    public static void install(Derivation ofKeys) {
         derivation = ofKeys;
     }
 

@@ -62,15 +62,15 @@ public final class HistoryReader {
                 }
                 parser.accept(line);
             } catch (IllegalArgumentException e) {
-                throw HistoryFormatAccess.create(source, lineNumber, e.getMessage(), e);
+                throw new HistoryFormatException(source, lineNumber, e.getMessage(), e);
             }
             if (parser.size() > MAX_OPERATIONS) {
-                throw HistoryFormatAccess.create(
+                throw new HistoryFormatException(
                         source, lineNumber, "more than " + MAX_OPERATIONS + " operations", null);
             }
         }
         if (parser == null) {
-            throw HistoryFormatAccess.create(source, Math.max(1, lineNumber), "there is no operation in it", null);
+            throw new HistoryFormatException(source, Math.max(1, lineNumber), "there is no operation in it", null);
         }
         return parser.finish();
     }
@@ -84,7 +84,7 @@ public final class HistoryReader {
                     return line.isEmpty() ? null : line.toString();
                 }
                 if (line.length() >= MAX_LINE_CHARS) {
-                    throw HistoryFormatAccess.create(
+                    throw new HistoryFormatException(
                             source, lineNumber, "the line has more than " + MAX_LINE_CHARS + " characters", null);
                 }
                 // Editors on Windows put a byte-order mark before a text.
@@ -93,7 +93,7 @@ public final class HistoryReader {
                 }
             }
         } catch (MalformedInputException e) {
-            throw HistoryFormatAccess.create(source, lineNumber, "it is not UTF-8 text", e);
+            throw new HistoryFormatException(source, lineNumber, "it is not UTF-8 text", e);
         }
         return line.toString().stripTrailing(); // without the CR of CRLF
     }

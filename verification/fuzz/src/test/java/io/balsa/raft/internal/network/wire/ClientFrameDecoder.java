@@ -4,6 +4,8 @@ import io.balsa.fuzz.Check;
 import io.balsa.fuzz.Choices;
 import io.balsa.fuzz.Decoder;
 import io.balsa.fuzz.MessageFiller;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.network.RawInput;
 import io.balsa.raft.internal.network.proto.ClientRequestFrame;
 import io.balsa.raft.internal.network.proto.ClientResponseFrame;
@@ -15,6 +17,10 @@ import java.util.List;
 
 /** What clients ask and what they are answered: what is taken can be sent again, and is then the same. */
 public final class ClientFrameDecoder implements Decoder {
+    /** A status has the configuration in an encoding of its own, which random bytes almost never pass. */
+    private static final List<byte[]> CONFIGURATIONS =
+            List.of(Configuration.of(List.of(NodeId.of("n1"), NodeId.of("n2"))).encode());
+
     @Override
     public void decode(byte[] input) throws Exception {
         Choices choices = new Choices(input);
@@ -23,7 +29,7 @@ public final class ClientFrameDecoder implements Decoder {
             if (choices.flip()) {
                 response(
                         isFilled
-                                ? new MessageFiller(choices)
+                                ? new MessageFiller(choices, CONFIGURATIONS)
                                         .fill(ClientResponseFrame.getDefaultInstance())
                                         .toByteArray()
                                 : choices.rest());
@@ -120,7 +126,7 @@ public final class ClientFrameDecoder implements Decoder {
                         ClientResponseFrame.getDefaultInstance(),
                         "response",
                         List.of("keep_alive"),
-                        List.of(),
+                        CONFIGURATIONS,
                         ClientFrameDecoder::isResponse)
                 .forEach(bytes -> seeds.add(direction(1, bytes)));
         return seeds;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 
 /**
  * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, it has applied nearly all
@@ -21,16 +20,33 @@ import java.util.regex.Pattern;
  * @param problems a sentence for each voter that does not work, for each broken link between the others, and for each
  *     node that rejects new clients or requests
  * @param warnings what may become a problem
+ * @param brokenLinks how many of the problems are broken links
+ * @param rejections how many of the problems are nodes that reject requests
  */
 public record ClusterHealth(
-        Optional<NodeId> leader, int voters, int working, int survives, List<String> problems, List<String> warnings) {
-    private static final Pattern REJECTION = Pattern.compile("^node \\S+ does not serve ");
-    private static final Pattern BROKEN_LINK = Pattern.compile("^node \\S+ can't connect to node ");
-
+        Optional<NodeId> leader,
+        int voters,
+        int working,
+        int survives,
+        List<String> problems,
+        List<String> warnings,
+        int brokenLinks,
+        int rejections) {
     public ClusterHealth {
         Objects.requireNonNull(leader, "leader");
         problems = List.copyOf(problems);
         warnings = List.copyOf(warnings);
+    }
+
+    /** A cluster without broken links, whose nodes reject no requests. */
+    public ClusterHealth(
+            Optional<NodeId> leader,
+            int voters,
+            int working,
+            int survives,
+            List<String> problems,
+            List<String> warnings) {
+        this(leader, voters, working, survives, problems, warnings, 0, 0);
     }
 
     /** Whether the cluster has a leader and no problem. Warnings do not count. */
@@ -54,14 +70,12 @@ public record ClusterHealth(
         if (voters == 0) {
             return verdict + "no member of a cluster answers";
         }
-        long rejections = problems.stream().filter(REJECTION.asPredicate()).count();
-        long links = problems.stream().filter(BROKEN_LINK.asPredicate()).count();
         return verdict
                 + leader.map(id -> id + " leads, ").orElse("there is no leader, ")
                 + working + " of " + voters + (voters == 1 ? " voter works" : " voters work")
                 + (leader.isEmpty() ? "" : ", " + (rejections > 0 ? "but requests are rejected" : margin()))
-                + (links > 0 ? "; not all of them reach each other" : "")
-                + (problems.size() - rejections - links > voters - working
+                + (brokenLinks > 0 ? "; not all of them reach each other" : "")
+                + (problems.size() - rejections - brokenLinks > voters - working
                         ? "; a node is at its limit of client connections"
                         : "")
                 + (failures.isPresent() && survives < failures.getAsInt()

@@ -146,7 +146,9 @@ public final class HealthVerdict {
         failed.forEach((voter, problem) -> problems.add(LinkRules.causeOf(voter, working, findings)
                 .map(cause -> problem + "; " + cause)
                 .orElse(problem)));
-        Stream.of(LinkRules.among(working, findings), fullPorts, PolicyRules.rejections(members, findings))
+        List<Health.Finding> brokenLinks = LinkRules.among(working, findings);
+        List<Health.Finding> rejections = PolicyRules.rejections(members, findings);
+        Stream.of(brokenLinks, fullPorts, rejections)
                 .flatMap(List::stream)
                 .forEach(finding -> problems.add(finding.detail()));
 
@@ -161,7 +163,9 @@ public final class HealthVerdict {
                         .map(Health.Finding::detail)
                         .filter(detail -> !problems.contains(detail) && !failed.containsValue(detail))
                         .distinct()
-                        .toList());
+                        .toList(),
+                brokenLinks.size(),
+                rejections.size());
     }
 
     private static Optional<String> first(
@@ -180,7 +184,9 @@ public final class HealthVerdict {
                 health.working(),
                 health.survives(),
                 health.problems(),
-                Stream.concat(warnings.stream(), health.warnings().stream()).toList());
+                Stream.concat(warnings.stream(), health.warnings().stream()).toList(),
+                health.brokenLinks(),
+                health.rejections());
     }
 
     /** How many more voters may fail; negative without a quorum. A membership change needs both of its majorities. */

@@ -25,7 +25,7 @@ public final class LinkRules {
     private LinkRules() {}
 
     /**
-     * A member has no connection to a peer. {@code ClusterHealth.summary} relies on the wording.
+     * A member has no connection to a peer.
      *
      * @param cause follows the name of the peer, and begins with its address
      */

@@ -23,7 +23,7 @@ public final class PolicyRules {
 
     private PolicyRules() {}
 
-    /** A member fails some requests now. {@code ClusterHealth.summary} relies on the wording. */
+    /** A member fails some requests now. */
     public static Health.Finding rejects(NodeId member, String requests, String causeAndRemedy) {
         return Part.REQUESTS.finding(member, false, "does not serve " + requests + ": " + causeAndRemedy);
     }

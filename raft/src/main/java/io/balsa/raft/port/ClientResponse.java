@@ -9,6 +9,31 @@ import java.util.Optional;
  */
 public sealed interface ClientResponse {
     /**
+     * Why a request was rejected. Decide by this, since the text of a reason is for people and may change. Later
+     * versions may add constants.
+     */
+    enum Code {
+        /** A reason that no client needs to tell from others. */
+        OTHER,
+        /** The leader is transferring its leadership. */
+        HANDING_OVER,
+        /** The command has waited too long for the leader's state. */
+        OVERLOADED,
+        /** The command has waited too long for the servers' links and disks. */
+        CONGESTED,
+        /** A retry of the command has taken this attempt's place in the leader's queue. */
+        REPLACED,
+        /** The client exceeds its rate limit. */
+        RATE_LIMIT,
+        /** The server is at its limit of client connections. */
+        CONNECTION_LIMIT,
+        /** The change would let a worker vote. */
+        WORKER_PROMOTION,
+        /** The server does not know the query, so it can't tell which permission that needs. */
+        UNKNOWN_QUERY
+    }
+
+    /**
      * The command was applied.
      *
      * @param index the index of its log entry
@@ -74,9 +99,15 @@ public sealed interface ClientResponse {
      *
      * @param tryAgain whether the same request may succeed later
      */
-    record Refused(boolean tryAgain, String reason) implements Administered {
+    record Refused(boolean tryAgain, String reason, Code code) implements Administered {
         public Refused {
             Objects.requireNonNull(reason, "reason");
+            Objects.requireNonNull(code, "code");
+        }
+
+        /** With {@link Code#OTHER}. */
+        public Refused(boolean tryAgain, String reason) {
+            this(tryAgain, reason, Code.OTHER);
         }
     }
 
@@ -90,10 +121,22 @@ public sealed interface ClientResponse {
      * The server has too many requests. This one was certainly not applied; try again a little later.
      *
      * @param reason which limit was met; empty if that is not known
+     * @param ratePerSecond with {@link Code#RATE_LIMIT}, how many requests the client may send at most; otherwise 0
      */
-    record Busy(String reason) implements ClientResponse {
+    record Busy(String reason, Code code, int ratePerSecond) implements ClientResponse {
         public Busy {
             Objects.requireNonNull(reason, "reason");
+            Objects.requireNonNull(code, "code");
+        }
+
+        /** Without a rate. */
+        public Busy(String reason, Code code) {
+            this(reason, code, 0);
+        }
+
+        /** With {@link Code#OTHER}. */
+        public Busy(String reason) {
+            this(reason, Code.OTHER);
         }
 
         /** Without a reason. */
@@ -103,7 +146,16 @@ public sealed interface ClientResponse {
     }
 
     /** The server can't accept requests now, or could not be reached. The request was certainly not applied. */
-    record Unavailable(String reason) implements ClientResponse {}
+    record Unavailable(String reason, Code code) implements ClientResponse {
+        public Unavailable {
+            Objects.requireNonNull(code, "code");
+        }
+
+        /** With {@link Code#OTHER}. */
+        public Unavailable(String reason) {
+            this(reason, Code.OTHER);
+        }
+    }
 
     /** The request itself is wrong, for example too large. It was certainly not applied, and trying again will not help. */
     record Invalid(String reason) implements ClientResponse {}
@@ -119,9 +171,15 @@ public sealed interface ClientResponse {
     }
 
     /** The user of the client has no right to do this. The request was certainly not applied. */
-    record Denied(String reason) implements ClientResponse {
+    record Denied(String reason, Code code) implements ClientResponse {
         public Denied {
             Objects.requireNonNull(reason, "reason");
+            Objects.requireNonNull(code, "code");
+        }
+
+        /** With {@link Code#OTHER}. */
+        public Denied(String reason) {
+            this(reason, Code.OTHER);
         }
     }
 

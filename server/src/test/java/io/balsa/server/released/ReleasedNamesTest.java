@@ -3,6 +3,7 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.health.ApplyCost;
+import io.balsa.raft.internal.port.Version2Texts;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
@@ -16,7 +17,7 @@ class ReleasedNamesTest {
     @MethodSource("io.balsa.server.released.Release#withKustomization")
     void theRejectionsKeepTheirTexts(Release release) throws IOException {
         assertThat(ExpectedState.of(release).stringsIfAny("rejections"))
-                .<ClientResponse>map(ClientResponse.Busy::new)
+                .<ClientResponse>map(Version2Texts::busy)
                 .isSubsetOf(ApplyCost.OVERLOADED, ApplyCost.CONGESTED, ApplyCost.REPLACED);
     }
 

@@ -2,8 +2,8 @@ package io.balsa.transaction.groups;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.internal.client.Futures;
-import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.transaction.LockedException;
 import io.balsa.statemachine.transaction.OtherGroupException;
 import io.balsa.statemachine.transaction.TransactionId;
@@ -45,9 +45,6 @@ final class Attempt {
 
     /** The transaction was undone because this group can't prepare its part. As the primary it need not. */
     record MustDecide(String group) implements Outcome {}
-
-    /** How all versions reject a part with a value that may be deleted while it is prepared. The text is part of the replicated state. */
-    private static final String UNSTABLE_VALUE = "' ends by itself; only one of the groups";
 
     private static final Undone OVERDUE = new Undone("it took so long that another client has undone it");
 
@@ -268,8 +265,7 @@ final class Attempt {
     }
 
     private static boolean isUnstable(Throwable failure) {
-        return failure instanceof InvalidRequestException
-                && failure.getMessage().contains(UNSTABLE_VALUE);
+        return FailureCode.EXPIRING_VALUE.isOf(failure);
     }
 
     /** The failure of a transaction that is certainly undone, also if the outcome of one of its steps is not known. */

@@ -1,5 +1,6 @@
 package io.balsa.cap.internal.availability;
 
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,5 +26,11 @@ public record Admission(boolean isAdmitted, long waitNanos) {
     public String rejection() {
         return "RateLimited: too many requests; come back in " + waitMillis()
                 + " ms, or raise cap.availability.rate_limit";
+    }
+
+    /** The same for a client of the Raft protocol. One of version 2 reads the rate from these words. */
+    public ClientResponse.Busy rejection(int ratePerSecond) {
+        return new ClientResponse.Busy(
+                rejection() + " from " + ratePerSecond + " per second", ClientResponse.Code.RATE_LIMIT, ratePerSecond);
     }
 }

@@ -10,8 +10,10 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.MemberPoller;
@@ -249,7 +251,9 @@ public final class CapRequester implements AutoCloseable {
             }
             String reason = read.map(CapAnswer::getReason).orElseGet(() -> failure(response));
             failures.add(reason);
-            return response instanceof ClientResponse.Unknown ? response : new ClientResponse.Unavailable(reason);
+            return response instanceof ClientResponse.Unknown || response instanceof ClientResponse.Unavailable
+                    ? response
+                    : new ClientResponse.Unavailable(reason);
         }
 
         synchronized CapAnswer outcome(Throwable failure) {
@@ -264,7 +268,10 @@ public final class CapRequester implements AutoCloseable {
                 throw new OutcomeUnknownException(
                         "a node got the request, and may have done what it asks for: " + reason);
             }
-            throw failures.contains(WITHOUT_DATA) ? new WithoutDataException(reason) : new NotAppliedException(reason);
+            RequestException unserved = failures.contains(WITHOUT_DATA)
+                    ? new WithoutDataException(reason)
+                    : new NotAppliedException(reason);
+            throw FailureCode.CONNECTION_LIMIT.isOf(cause) ? FailureCode.CONNECTION_LIMIT.attachTo(unserved) : unserved;
         }
     }
 

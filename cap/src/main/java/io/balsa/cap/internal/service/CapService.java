@@ -251,9 +251,8 @@ public final class CapService implements PartsService {
     private CompletableFuture<ClientResponse> admit(Supplier<CompletableFuture<ClientResponse>> serve) {
         Admission admission = shared.limits().admit(client);
         if (!admission.isAdmitted()) {
-            // Clients read the rate from these words, to fail the reads that can't be admitted in time.
-            return CompletableFuture.completedFuture(
-                    new ClientResponse.Busy(admission.rejection() + " from " + shared.maxRate() + " per second"));
+            // Clients need the rate to fail the reads that can't be admitted in time.
+            return CompletableFuture.completedFuture(admission.rejection(shared.maxRate()));
         }
         if (admission.waitNanos() == 0) {
             return serve.get();

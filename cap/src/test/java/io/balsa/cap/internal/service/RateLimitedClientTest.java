@@ -249,7 +249,8 @@ class RateLimitedClientTest {
     @Test
     void aTimeoutNamesTheLimitAlsoForAServerThatNamesNoRate() {
         server = request -> CompletableFuture.completedFuture(new ClientResponse.Busy(
-                "RateLimited: too many requests; come back in 57 ms, or raise cap.availability.rate_limit"));
+                "RateLimited: too many requests; come back in 57 ms, or raise cap.availability.rate_limit",
+                ClientResponse.Code.RATE_LIMIT));
         List<CompletableFuture<?>> calls = new ArrayList<>(burst(100));
         calls.add(client.propose(new byte[] {1}, TIMEOUT, false));
 

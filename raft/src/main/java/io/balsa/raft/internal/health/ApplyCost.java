@@ -8,17 +8,20 @@ import java.util.concurrent.TimeUnit;
  * rejected is known not to be applied, while one that times out in the log costs the state as much, and helps no client.
  */
 public final class ApplyCost {
-    /** The rejection of a command that has waited too long for its turn. Clients recognize it by its text. */
+    /** The rejection of a command that has waited too long for its turn. */
     public static final ClientResponse OVERLOADED = new ClientResponse.Busy(
-            "commands arrive faster than the application's state applies them; send fewer, or make it faster");
+            "commands arrive faster than the application's state applies them; send fewer, or make it faster",
+            ClientResponse.Code.OVERLOADED);
 
     /** The same if it has waited for the log, and not for the state. */
-    public static final ClientResponse CONGESTED =
-            new ClientResponse.Busy("commands arrive faster than the servers' links and disks replicate them;"
-                    + " send fewer, or allow a longer timeout");
+    public static final ClientResponse CONGESTED = new ClientResponse.Busy(
+            "commands arrive faster than the servers' links and disks replicate them;"
+                    + " send fewer, or allow a longer timeout",
+            ClientResponse.Code.CONGESTED);
 
-    /** The response to an attempt whose retry has arrived while it waited for its turn. Clients recognize it by its text. */
-    public static final ClientResponse REPLACED = new ClientResponse.Busy("the command waits in the leader's queue");
+    /** The response to an attempt whose retry has arrived while it waited for its turn. */
+    public static final ClientResponse REPLACED =
+            new ClientResponse.Busy("the command waits in the leader's queue", ClientResponse.Code.REPLACED);
 
     /** How much work may wait for the state. */
     public static final long MAX_QUEUE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -16,9 +16,9 @@ import java.util.Optional;
  * request, like any for an unknown part.
  */
 public final class NextLeader {
-    /** The response to commands during a leadership transfer. Clients recognize it by its text, which all versions share. */
-    public static final ClientResponse.Busy HANDING_OVER =
-            new ClientResponse.Busy("the leader hands its leadership to another server");
+    /** The response to commands during a leadership transfer. */
+    public static final ClientResponse.Busy HANDING_OVER = new ClientResponse.Busy(
+            "the leader hands its leadership to another server", ClientResponse.Code.HANDING_OVER);
 
     /** A server holds the request for this long, or until its group wakes up if that sleeps. */
     public static final long WAIT_MILLIS = 10_000;
@@ -41,7 +41,7 @@ public final class NextLeader {
     }
 
     public static boolean isHandingOver(ClientResponse response) {
-        return response instanceof ClientResponse.Busy busy && busy.reason().equals(HANDING_OVER.reason());
+        return response instanceof ClientResponse.Busy busy && busy.code() == ClientResponse.Code.HANDING_OVER;
     }
 
     public static boolean isRequest(ClientRequest request) {

@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.port.MemberCommands;
+import io.balsa.raft.port.ClientResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Which changes a node makes by itself while it leads, and what its messages therefore tell an operator. Thread-safe. */
 public final class MemberPolicy implements MemberCommands {
-    /** Part of the response to the promotion of a worker. The command line recognizes it, also from other versions. */
-    public static final String IS_A_WORKER = " is a worker, so it stays a learner";
-
     final boolean restoresLost;
     final SettingNames names;
     /** The names of those in this node's list. */
@@ -78,15 +76,18 @@ public final class MemberPolicy implements MemberCommands {
     }
 
     /** Why an operator may not make this change: it would promote a worker. */
-    public Optional<String> objectionTo(MembershipChange change) {
+    public Optional<ClientResponse> objectionTo(MembershipChange change) {
         if (change instanceof MembershipChange.Replace replace) {
             // A voter that has lost its data first takes its former place, whatever its role is to be.
             boolean isRejoin = replace.voter().name().equals(replace.learner().name());
             return isRejoin ? Optional.empty() : objectionTo(new MembershipChange.Promote(replace.learner()));
         }
         return change instanceof MembershipChange.Promote promote && announcedAsWorker.getOrDefault(promote.id(), false)
-                ? Optional.of(promote.id() + IS_A_WORKER + "; to let it vote, change its role in " + names.list
-                        + " of all nodes, and restart them")
+                ? Optional.of(new ClientResponse.Refused(
+                        false,
+                        promote.id() + " is a worker, so it stays a learner; to let it vote, change its role in "
+                                + names.list + " of all nodes, and restart them",
+                        ClientResponse.Code.WORKER_PROMOTION))
                 : Optional.empty();
     }
 

@@ -99,24 +99,24 @@ final class Admission {
 
     /** Takes a request, unless it is too large or there are too many. */
     CompletableFuture<ClientResponse> admit(ClientRequest request) {
-        if (request instanceof ClientRequest.Propose propose) {
-            return admitProposal(propose, LeaderFence.NONE);
-        } else if (request instanceof ClientRequest.Read read) {
-            return admitRead(read, null);
-        } else if (request instanceof ClientRequest.SnapshotPart part) {
-            return transfer.map(there -> admitPart(part, there))
-                    .orElseGet(() -> CompletableFuture.completedFuture(
-                            new ClientResponse.Invalid("this node takes no snapshots, so it has no backup to send")));
-        }
-        if (request instanceof ClientRequest.ForPart other) {
-            return NextLeader.isRequest(other)
-                    ? nextLeader.admit(new NextLeaderRequests.Waiter(other, nextLeader), leader)
-                    : CompletableFuture.completedFuture(
-                            new ClientResponse.Invalid("this node has no part '" + other.part() + "'"));
-        }
-        return request instanceof ClientRequest.Forward
-                ? CompletableFuture.completedFuture(new ClientResponse.Invalid("only a client port forwards requests"))
-                : administer(request, AdminRequest.UNCHECKED);
+        return switch (request) {
+            case ClientRequest.Propose propose -> admitProposal(propose, LeaderFence.NONE);
+            case ClientRequest.Read read -> admitRead(read, null);
+            case ClientRequest.SnapshotPart part ->
+                transfer.map(there -> admitPart(part, there))
+                        .orElseGet(() -> invalid("this node takes no snapshots, so it has no backup to send"));
+            case ClientRequest.ForPart other ->
+                NextLeader.isRequest(other)
+                        ? nextLeader.admit(new NextLeaderRequests.Waiter(other, nextLeader), leader)
+                        : invalid("this node has no part '" + other.part() + "'");
+            case ClientRequest.Forward _ -> invalid("only a client port forwards requests");
+            case ClientRequest.Status _, ClientRequest.ChangeMembership _, ClientRequest.TransferLeadership _ ->
+                administer(request, AdminRequest.UNCHECKED);
+        };
+    }
+
+    private static CompletableFuture<ClientResponse> invalid(String reason) {
+        return CompletableFuture.completedFuture(new ClientResponse.Invalid(reason));
     }
 
     /** Takes a request of an administrator. See {@link AdminRequest} for the parameters. */

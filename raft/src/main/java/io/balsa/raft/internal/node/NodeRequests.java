@@ -159,7 +159,7 @@ final class NodeRequests {
     private Optional<ClientResponse> rejectByPolicy(ClientRequest request) {
         return request instanceof ClientRequest.ChangeMembership change
                         && description.memberCommands instanceof MemberPolicy policy
-                ? policy.objectionTo(change.change()).map(reason -> new ClientResponse.Refused(false, reason))
+                ? policy.objectionTo(change.change())
                 : Optional.empty();
     }
 

@@ -250,6 +250,30 @@ public abstract class BadInputContract {
 
     @Test
     @Tag("case-93")
+    void aHelloOfAnOlderProtocolIsToldWhichReleaseToPassThrough() throws IOException {
+        refuses("UNSUPPORTED_VERSION", connection -> {
+            HelloReply reply =
+                    connection.greet(goodHello("intruder").setMinVersion(1).setMaxVersion(1));
+            assertThat(reply.getVerdict()).isEqualTo(HelloReply.Verdict.UNSUPPORTED_VERSION);
+            assertThat(reply.getMaxVersion()).isEqualTo(ProtocolVersions.CURRENT.max());
+            assertThat(reply.getReason()).contains("upgrade that side to release 5b1043c9 first", "upgrading.md");
+        });
+    }
+
+    @Test
+    @Tag("case-93")
+    void aPeerOfTheLastReleaseIsWelcomeInItsVersion() throws IOException {
+        try (RawConnection connection = new RawConnection(port())) {
+            HelloReply reply =
+                    connection.greet(goodHello("intruder").setMinVersion(2).setMaxVersion(2));
+            assertThat(reply.getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
+            assertThat(reply.getVersion()).isEqualTo(2);
+            exchange(connection);
+        }
+    }
+
+    @Test
+    @Tag("case-93")
     void aNewerPeerThatStillSpeaksTheOldProtocolIsWelcome() throws IOException {
         try (RawConnection connection = new RawConnection(port())) {
             HelloReply reply = connection.greet(goodHello("intruder").setMaxVersion(9));

@@ -193,16 +193,21 @@ public final class RandomFrames {
                                         random.nextInt(1 << 30), random.nextInt(1 << 30), notNegative())))),
                 new ClientResponse.SnapshotPart(notNegative(), notNegative(), bytes()),
                 new ClientResponse.Done(),
-                new ClientResponse.Refused(random.nextBoolean(), "reason " + random.nextInt()),
+                new ClientResponse.Refused(random.nextBoolean(), "reason " + random.nextInt(), code()),
                 new ClientResponse.TransferTimedOut(),
                 new ClientResponse.NotLeader(leader),
-                new ClientResponse.Busy("too many"),
-                new ClientResponse.Unavailable("reason " + random.nextInt()),
+                new ClientResponse.Busy("too many", code(), random.nextInt(1 << 30)),
+                new ClientResponse.Unavailable("reason " + random.nextInt(), code()),
                 new ClientResponse.Invalid(""),
                 new ClientResponse.NoRoom("reason " + random.nextInt()),
-                new ClientResponse.Denied("reason " + random.nextInt()),
+                new ClientResponse.Denied("reason " + random.nextInt(), code()),
                 new ClientResponse.ReadTimedOut(),
                 new ClientResponse.Unknown("ü" + random.nextInt()));
+    }
+
+    private ClientResponse.Code code() {
+        List<ClientResponse.Code> codes = List.of(ClientResponse.Code.values());
+        return codes.get(random.nextInt(codes.size()));
     }
 
     private MembershipChange change() {

@@ -9,10 +9,10 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
-import io.balsa.raft.internal.network.connection.ConnectFailure;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.wire.ClientPurpose;
@@ -259,7 +259,7 @@ public class Cluster {
 
     /** The failure of a request that reached no node, with what to check. */
     public static NotAppliedException explained(NotAppliedException failure) {
-        if (ConnectFailure.isAtConnectionLimit(failure)) {
+        if (FailureCode.CONNECTION_LIMIT.isOf(failure)) {
             return failure;
         }
         NotAppliedException explained = new NotAppliedException(failure.getMessage()

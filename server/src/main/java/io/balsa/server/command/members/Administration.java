@@ -36,12 +36,21 @@ final class Administration {
      * @throws CommandFailure if the leader refused it, or did not do it in time
      */
     void perform(BiFunction<RaftClient, Duration, CompletableFuture<ClientResponse.Administered>> request) {
-        ClientResponse.Administered answer = cluster.administer(client -> new Attempts(
+        requireDone(ask(request));
+    }
+
+    /** Like {@link #perform}, but returns the leader's last response. */
+    ClientResponse.Administered ask(
+            BiFunction<RaftClient, Duration, CompletableFuture<ClientResponse.Administered>> request) {
+        return cluster.administer(client -> new Attempts(
                         remaining -> request.apply(client, remaining),
                         System::nanoTime,
                         attempt -> ApplicationThreads.schedule(Duration.ofMillis(PAUSE_MILLIS), attempt),
                         cluster.timeout())
                 .next(Optional.empty()));
+    }
+
+    static void requireDone(ClientResponse.Administered answer) {
         if (answer instanceof ClientResponse.Refused refused) {
             throw new CommandFailure(
                     ExitCode.NOT_APPLIED, "refused" + (refused.tryAgain() ? " up to now: " : ": ") + refused.reason());

@@ -5,7 +5,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.health.HealthText;
-import io.balsa.raft.internal.members.MemberPolicy;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.base.CommandFailure;
 import io.balsa.server.base.ExitCode;
@@ -88,15 +88,14 @@ final class MemberRestoreCommand extends OperatorCommand {
                             + "` lets it vote");
         } else {
             // It was removed. An earlier run of this command may have added the learner already.
-            try {
-                change(new MembershipChange.Promote(learner));
-            } catch (CommandFailure e) {
-                // The status does not say which learners are workers.
-                if (!e.getMessage().contains(MemberPolicy.IS_A_WORKER)) {
-                    throw e;
-                }
+            ClientResponse.Administered response = new Administration(cluster)
+                    .ask((client, timeout) -> client.changeMembership(new MembershipChange.Promote(learner), timeout));
+            // The status does not say which learners are workers.
+            if (response instanceof ClientResponse.Refused refused
+                    && refused.code() == ClientResponse.Code.WORKER_PROMOTION) {
                 return done(name, "is a worker again, and gets all data from the others");
             }
+            Administration.requireDone(response);
         }
         return done(name, "has all data again, and votes");
     }

@@ -217,6 +217,7 @@ final class GroupTable {
                                 group.voters(),
                                 List.of(),
                                 "",
+                                false,
                                 List.of(),
                                 List.of(),
                                 List.of()));

@@ -105,6 +105,11 @@ public final class UserRights {
         return demand.parts().stream().filter(part -> !allow(part)).findFirst().orElse(demand);
     }
 
+    /** Whether the client has shown who it is, so that a denial is about its permissions. */
+    public boolean isProven() {
+        return whyUnproven.isEmpty();
+    }
+
     /** Whether {@link #mark} changes commands. Those of servers stay as they are. */
     public boolean marksCommands() {
         return mark.length > 0;

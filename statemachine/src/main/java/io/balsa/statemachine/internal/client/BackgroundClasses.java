@@ -1,12 +1,14 @@
 package io.balsa.statemachine.internal.client;
 
 import io.balsa.raft.internal.base.heap.FullHeap;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.statemachine.internal.client.engine.BlockingCall;
 import io.balsa.statemachine.internal.client.features.SessionLocks;
 import io.balsa.statemachine.internal.client.reads.PartialList;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.LockWire;
 import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.internal.operation.ErrorReasons;
 import io.balsa.statemachine.internal.proto.Answer;
 import io.balsa.statemachine.internal.proto.AwaitedLock;
 import io.balsa.statemachine.internal.proto.CancelAcquire;
@@ -99,7 +101,8 @@ final class BackgroundClasses {
                 io.balsa.statemachine.session.LockMode.class,
                 ServiceStatus.class);
         // Their switches over the kinds of results.
-        FullHeap.prepare(SessionLocks.class, Wire.class, LockWire.class, Failures.class);
+        FullHeap.prepare(
+                SessionLocks.class, Wire.class, LockWire.class, Failures.class, ErrorReasons.class, FailureCode.class);
     }
 
     private BackgroundClasses() {}

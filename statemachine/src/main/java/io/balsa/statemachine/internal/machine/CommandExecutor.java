@@ -5,6 +5,7 @@ import io.balsa.raft.internal.state.sessions.DuplicateTable;
 import io.balsa.statemachine.internal.access.AccessRules;
 import io.balsa.statemachine.internal.access.Demands;
 import io.balsa.statemachine.internal.access.UserRights;
+import io.balsa.statemachine.internal.operation.ErrorReasons;
 import io.balsa.statemachine.internal.operation.OperationTraits;
 import io.balsa.statemachine.internal.proto.AcquireLock;
 import io.balsa.statemachine.internal.proto.Command;
@@ -30,9 +31,11 @@ final class CommandExecutor {
     static final long UNORDERED = -1;
 
     /** The result of a command that is refused because too many results are stored. One array serves all of them. */
-    private static final byte[] NO_ROOM = Results.refused(
-                    Refused.limit("the results that clients did not acknowledge have too many bytes"))
+    private static final byte[] NO_ROOM = Results.refused(Refused.limit(
+                    Error.Reason.RESULT_BYTES, "the results that clients did not acknowledge have too many bytes"))
             .toByteArray();
+
+    private static final byte[] STORED_NO_ROOM = ErrorReasons.toStored(NO_ROOM);
 
     private final StateMachineLimits limits;
     private final CoordinationState state;
@@ -247,7 +250,7 @@ final class CommandExecutor {
     }
 
     private void remember(LiveSession session, long sequence, long after, byte[] result) {
-        session.results().remember(sequence, result);
+        session.results().remember(sequence, result == NO_ROOM ? STORED_NO_ROOM : ErrorReasons.toStored(result));
         if (isOrdered(after)) {
             session.results().advanceOrder(sequence);
         }
@@ -285,7 +288,7 @@ final class CommandExecutor {
                         limits.of(isPipelined() ? StateLimit.PIPELINED_SESSION_RESULTS : StateLimit.SESSION_RESULTS))) {
             throw Refused.tooManyOutstanding();
         }
-        return known;
+        return known == null ? null : ErrorReasons.toResponse(known);
     }
 
     /** Older versions store fewer results, and all servers must reject the same commands. */

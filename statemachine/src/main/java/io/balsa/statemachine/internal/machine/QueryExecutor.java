@@ -128,7 +128,7 @@ final class QueryExecutor {
                     Optional.of(Answer.newBuilder()
                             .setPartList(state.groupTransactions().list())
                             .build());
-                case QUERY_NOT_SET -> throw Refused.invalid("an empty query");
+                case QUERY_NOT_SET -> throw Refused.unknownQuery();
             };
         } catch (Refused refused) {
             return Optional.of(refused(refused));

@@ -5,9 +5,6 @@ import java.util.zip.CRC32C;
 
 /** Tells sessions with the same id apart: ids are log indexes, which repeat in a cluster that has lost its data. */
 public final class SessionCheck {
-    /** The message of the rejection when the check differs. */
-    public static final String OF_ANOTHER_CLIENT = "the session with this id belongs to another client";
-
     private static final int NONCE_BYTES = 16;
 
     private SessionCheck() {}

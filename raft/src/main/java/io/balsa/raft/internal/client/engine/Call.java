@@ -7,6 +7,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.CallTrace;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.health.NextLeader;
@@ -472,7 +473,7 @@ public abstract class Call<T> extends ChargedCall {
             // The attempt was given up. If it certainly had no effect, it no longer counts as uncertain.
             if (isCertain) {
                 doubts -= hasEffect() ? 1 : 0;
-                failures().remember(address, FailedAttempts.describe(response));
+                failures().rememberLate(address, response);
             }
             if (hasEffect() && doubts == 0 && !isInFlight()) {
                 // As final as a timely rejection. A retry would wait behind all that has delayed this response.
@@ -678,6 +679,16 @@ public abstract class Call<T> extends ChargedCall {
         }
     }
 
+    /** Ends the call before its first attempt, because the client has too many others. */
+    final void rejectAtLimit(String limit) {
+        String why = "too many calls are under way: " + limit;
+        end(null, Dispatcher.because(FailureCode.CALL_LIMIT.attachTo(new NotAppliedException(notApplied(why))), why));
+    }
+
+    private String notApplied(String why) {
+        return subject + " was not " + (hasEffect() ? "applied" : "served") + ": " + why;
+    }
+
     /** Ends the call before its first attempt, because the request itself is wrong. */
     final void refuse(String reason) {
         end(null, new MalformedRequestException(subject + " was refused: " + reason));
@@ -701,12 +712,14 @@ public abstract class Call<T> extends ChargedCall {
         }
         FailedAttempts reasons = reasons();
         String why = reasons == null ? reason : reason + reasons;
-        String notApplied = subject + " was not " + (hasEffect() ? "applied" : "served") + ": ";
         RequestException exception = doubts > 0
                 ? new OutcomeUnknownException(subject + " may or may not have been applied: " + why)
                 : isBusy() && !wasInFlight
-                        ? new BusyException(notApplied + why)
-                        : new NotAppliedException(notApplied + why);
+                        ? new BusyException(notApplied(why))
+                        : new NotAppliedException(notApplied(why));
+        if (reasons != null && reasons.hasMetConnectionLimit()) {
+            FailureCode.CONNECTION_LIMIT.attachTo(exception);
+        }
         end(null, Dispatcher.because(exception, why));
     }
 

@@ -214,7 +214,7 @@ public final class Dispatcher {
         // On the caller's thread, since no other one knows the call, and the queue of the loop must stay bounded.
         call.traceIfWanted(settings.tracing());
         if (room.canEverHold(call.bytes())) {
-            call.abandon("too many calls are under way: " + limit.get());
+            call.rejectAtLimit(limit.get());
         } else {
             call.refuse(call.bytes() + " bytes exceed the client's limit for all calls under way; split the request");
         }

@@ -4,9 +4,11 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,9 @@ final class FailedAttempts {
 
     /** By server, in the order of their first failures. */
     private final Map<String, String> reasons = new LinkedHashMap<>();
+
+    /** The response with which a server's entry in {@link #reasons} begins, if it has one. */
+    private final Map<String, ClientResponse> responses = new HashMap<>();
 
     private final List<String> thisRound = new ArrayList<>();
     private int redirectsThisRound;
@@ -64,9 +69,10 @@ final class FailedAttempts {
         if (hint.canForward()) {
             return redirectsThisRound++ < MAX_REDIRECTS_AT_ONCE;
         }
-        String atLeader = reasons.get(hint.clientAddress());
-        if (isOfGroup
-                && (server.equals(hint.clientAddress()) || (atLeader != null && !atLeader.startsWith(NOT_LEADER)))) {
+        String leader = hint.clientAddress();
+        boolean isUnreachable =
+                reasons.containsKey(leader) && !(responses.get(leader) instanceof ClientResponse.NotLeader);
+        if (isOfGroup && (server.equals(leader) || isUnreachable)) {
             reasons.computeIfPresent(server, (same, reason) -> reason + NO_FORWARDING_IN_GROUP);
         }
         return false;
@@ -93,18 +99,35 @@ final class FailedAttempts {
                 + timeout;
     }
 
-    static boolean isRateLimit(ClientResponse response) {
-        return response instanceof ClientResponse.Busy busy && busy.reason().startsWith("RateLimited");
+    /** Whether the last response of some server said that it is at its limit of connections. */
+    boolean hasMetConnectionLimit() {
+        return responses.values().stream()
+                .anyMatch(response -> response instanceof ClientResponse.Unavailable unavailable
+                        && unavailable.code() == ClientResponse.Code.CONNECTION_LIMIT);
     }
 
     /** Notes the response to the current attempt. */
     void remember(String address, ClientResponse response) {
         isBusy = response instanceof ClientResponse.Busy;
-        isRateLimited = isRateLimit(response);
-        remember(address, describe(response));
+        isRateLimited = response instanceof ClientResponse.Busy busy && busy.code() == ClientResponse.Code.RATE_LIMIT;
+        rememberLate(address, response);
     }
 
+    /** Notes the response to an attempt that was given up. */
+    void rememberLate(String address, ClientResponse response) {
+        note(address, describe(response));
+        if (reasons.containsKey(address)) {
+            responses.put(address, response);
+        }
+    }
+
+    /** Notes that a server gave no response. */
     void remember(String address, String reason) {
+        responses.remove(address);
+        note(address, reason);
+    }
+
+    private void note(String address, String reason) {
         if (reasons.containsKey(address) || reasons.size() < MAX_REMEMBERED) {
             // The message of a connection begins with its address too, for callers with many connections.
             String prefix = address + ": ";
@@ -120,7 +143,7 @@ final class FailedAttempts {
     void rememberSilence(String address, String problem) {
         String earlier = reasons.get(address);
         String silence = earlier == null ? "no answer" : earlier + ", then no answer";
-        remember(address, problem.isEmpty() || silence.contains(problem) ? silence : silence + ": " + problem);
+        note(address, problem.isEmpty() || silence.contains(problem) ? silence : silence + ": " + problem);
     }
 
     /** What each server said, for the end of a message; empty if none is remembered. */
@@ -140,7 +163,11 @@ final class FailedAttempts {
         } else if (response instanceof ClientResponse.NoRoom noRoom) {
             return Optional.of(new StateFullException(noRoom.reason()));
         } else if (response instanceof ClientResponse.Denied denied) {
-            return Optional.of(new AccessDeniedException(denied.reason()));
+            AccessDeniedException failure = new AccessDeniedException(denied.reason());
+            return Optional.of(
+                    denied.code() == ClientResponse.Code.UNKNOWN_QUERY
+                            ? FailureCode.UNKNOWN_QUERY.attachTo(failure)
+                            : failure);
         }
         return Optional.empty();
     }

@@ -7,8 +7,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The reads that wait for the rate limit of a server, in the order of their arrival. The order tells how long a read
@@ -24,9 +22,6 @@ import java.util.regex.Pattern;
  * after the last overflow: a fixed number of callers may never let the queue run empty. Owned by the loop.
  */
 final class RateLimitedReads {
-    /** Older servers don't name the rate, so their reads retry in no order. */
-    private static final Pattern RATE = Pattern.compile("\\b([1-9]\\d{0,8}) per second");
-
     private static final long NANOS_PER_SWEPT_READ = 1_000;
 
     private final Map<String, Backlog> backlogs = new HashMap<>();
@@ -65,13 +60,12 @@ final class RateLimitedReads {
      * @return false, without any effect, unless the rejection names a rate limit
      */
     boolean addRejected(ReadCall read, String address, ClientResponse.Busy rejection) {
-        Matcher rate = RATE.matcher(rejection.reason());
-        if (!FailedAttempts.isRateLimit(rejection) || !rate.find()) {
+        if (rejection.ratePerSecond() == 0) {
             return false;
         }
         Backlog backlog = backlogs.computeIfAbsent(address, unused -> new Backlog(read.dispatcher.nanoTime()));
         backlog.rejection = rejection;
-        backlog.intervalNanos = TimeUnit.SECONDS.toNanos(1) / Integer.parseInt(rate.group(1));
+        backlog.intervalNanos = TimeUnit.SECONDS.toNanos(1) / rejection.ratePerSecond();
         if (read.wasQueued) {
             backlog.reads.addFirst(read);
         } else {

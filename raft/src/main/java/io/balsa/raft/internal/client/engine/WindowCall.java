@@ -2,7 +2,6 @@ package io.balsa.raft.internal.client.engine;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.internal.health.ApplyCost;
 import io.balsa.raft.internal.port.Backoff;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -100,12 +99,13 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     @Override
     ClientResponse interpret(String address, ClientResponse response) {
         givesUp = false;
-        isOverloaded = response instanceof ClientResponse.Busy
-                && (response.equals(ApplyCost.OVERLOADED) || response.equals(ApplyCost.CONGESTED));
-        if (isOverloaded && response.equals(ApplyCost.CONGESTED)) {
+        ClientResponse.Code code =
+                response instanceof ClientResponse.Busy busy ? busy.code() : ClientResponse.Code.OTHER;
+        isOverloaded = code == ClientResponse.Code.OVERLOADED || code == ClientResponse.Code.CONGESTED;
+        if (code == ClientResponse.Code.CONGESTED) {
             order.noteCongestion();
         }
-        if (response instanceof ClientResponse.Busy && response.equals(ApplyCost.REPLACED)) {
+        if (code == ClientResponse.Code.REPLACED) {
             order.reopen();
             dispatcher.loop().execute(window::startWaiting);
         }

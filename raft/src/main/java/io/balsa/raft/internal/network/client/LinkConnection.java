@@ -35,6 +35,11 @@ public interface LinkConnection {
         return LinkObserver.Failure.UNREACHABLE;
     }
 
+    /** Whether the server has rejected it for its limit of connections. Valid from {@link Events#failed} on. */
+    default boolean isServerFull() {
+        return false;
+    }
+
     /**
      * Whether an {@linkplain Events#overdue overdue} handshake may never end, and the client can't afford to find out.
      * The link then tries another connection beside it.

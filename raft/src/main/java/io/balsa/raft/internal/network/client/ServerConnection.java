@@ -80,6 +80,7 @@ final class ServerConnection implements LinkConnection {
     private boolean hasHeard;
 
     private Failure whyFailed = Failure.UNREACHABLE;
+    private boolean isServerFull;
 
     ServerConnection(ServerDialer dialer, Events events, boolean isSpare) {
         this.dialer = dialer;
@@ -101,6 +102,11 @@ final class ServerConnection implements LinkConnection {
     @Override
     public Failure failure() {
         return whyFailed;
+    }
+
+    @Override
+    public boolean isServerFull() {
+        return isServerFull;
     }
 
     @Override
@@ -482,8 +488,8 @@ final class ServerConnection implements LinkConnection {
                 whyFailed = Failure.REJECTED;
             }
             logRefusal(reason, text);
-            boolean isFull = reason.equals(HelloReply.Verdict.TOO_MANY_CLIENTS.name());
-            failed(text, isFull ? SERVER_FULL_MILLIS : limits.retryMillis());
+            isServerFull = reason.equals(HelloReply.Verdict.TOO_MANY_CLIENTS.name());
+            failed(text, isServerFull ? SERVER_FULL_MILLIS : limits.retryMillis());
         }
     }
 

@@ -69,6 +69,8 @@ public final class ServerLink implements RaftService {
     private volatile boolean isClosed;
     /** Why a request can't be sent now. */
     private volatile String whyNotSent = CONNECTING;
+    /** The code of {@link #whyNotSent}. A reader that races with a change may get the advice for the other reason. */
+    private volatile ClientResponse.Code codeOfNotSent = ClientResponse.Code.OTHER;
 
     private volatile LinkStatus status = LinkStatus.CLEAR;
 
@@ -216,7 +218,7 @@ public final class ServerLink implements RaftService {
     }
 
     private ClientResponse notSent(String reason) {
-        return new ClientResponse.Unavailable(address + ": " + reason);
+        return new ClientResponse.Unavailable(address + ": " + reason, codeOfNotSent);
     }
 
     // ---- sending ---------------------------------------------------------------------------------------------------
@@ -639,6 +641,7 @@ public final class ServerLink implements RaftService {
             if (this == main) {
                 closeQueued();
                 whyNotSent = QUEUED;
+                codeOfNotSent = ClientResponse.Code.OTHER;
                 sendBacklog(true);
                 tickSoon();
                 reportOpen();
@@ -652,6 +655,7 @@ public final class ServerLink implements RaftService {
             if (this == main && queued == null) {
                 queued = this;
                 whyNotSent = reason;
+                codeOfNotSent = ClientResponse.Code.OTHER;
                 retryNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.retryMillis());
                 releaseMain(reason);
             } else if (this == spare && !connection.needsAlternative()) {
@@ -715,6 +719,9 @@ public final class ServerLink implements RaftService {
                     // The server does not want this client now, on any connection.
                     closeSpare();
                     whyNotSent = reason;
+                    codeOfNotSent = connection.isServerFull()
+                            ? ClientResponse.Code.CONNECTION_LIMIT
+                            : ClientResponse.Code.OTHER;
                     isDenied = isUserDenied;
                     retryNanos = loop.nanoTime() + delayNanos;
                 }

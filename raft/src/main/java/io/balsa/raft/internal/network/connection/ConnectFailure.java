@@ -12,11 +12,6 @@ import java.util.concurrent.TimeUnit;
 public final class ConnectFailure {
     private ConnectFailure() {}
 
-    /** Whether the message of a failed request names a server's limit of connections. Advice on addresses and firewalls is wrong then. */
-    public static boolean isAtConnectionLimit(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains(HelloReply.Verdict.TOO_MANY_CLIENTS.name());
-    }
-
     /** The operating system or the network reported the failure. */
     public static String of(Throwable cause, long timeoutMillis) {
         String message = Sockets.reasonOf(cause);

@@ -128,7 +128,7 @@ public final class HandshakeDialer extends SimpleChannelInboundHandler<ByteBuf> 
             throw new MalformedFrameException("an unknown verdict");
         }
         if (verdict != HelloReply.Verdict.WELCOME) {
-            String text = Frames.printableText(reply.getReason());
+            String text = Handshake.reasonOf(reply, versions);
             outcome.onVerdict(reply, text);
             fail(context, verdict.name(), verdict + ": " + text);
             return;

@@ -11,6 +11,7 @@ import io.balsa.raft.internal.health.Reading;
 import io.balsa.raft.internal.network.proto.GroupList;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.Version2Texts;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeStatus;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param leader empty if the host knows none
  * @param problem why the host's replica does not work; empty if it does
+ * @param onlyPreventsRestart whether the replica serves despite that problem
  * @param behind the names of the voters that are behind; only the leader knows them
  */
 public record GroupSummary(
@@ -34,15 +36,15 @@ public record GroupSummary(
         List<String> voters,
         List<String> learners,
         String problem,
+        boolean onlyPreventsRestart,
         List<String> warnings,
         List<String> hostWarnings,
         List<String> behind) {
     private static final String PART = "balsa-groups";
-    private static final String NO_RESTART = " can't restart";
 
     /** Whether the replica serves now, even if it could not after a restart. */
     public boolean serves() {
-        return !leader.isEmpty() && (problem.isEmpty() || problem.endsWith(NO_RESTART));
+        return !leader.isEmpty() && (problem.isEmpty() || onlyPreventsRestart);
     }
 
     /** The request for the list. */
@@ -62,6 +64,9 @@ public record GroupSummary(
                             List.copyOf(group.getVotersList()),
                             List.copyOf(group.getLearnersList()),
                             group.getProblem(),
+                            group.hasOnlyPreventsRestart()
+                                    ? group.getOnlyPreventsRestart()
+                                    : Version2Texts.onlyPreventsRestart(group.getProblem()),
                             List.copyOf(group.getWarningsList()),
                             List.copyOf(group.getHostWarningsList()),
                             List.copyOf(group.getBehindList())))
@@ -109,6 +114,7 @@ public record GroupSummary(
                             response instanceof ClientResponse.Unavailable unavailable
                                     ? unavailable.reason()
                                     : response.toString())
+                    .setOnlyPreventsRestart(false)
                     .build();
         }
         NodeStatus status = answered.status();
@@ -117,13 +123,13 @@ public record GroupSummary(
                 .anyMatch(finding ->
                         LostFiles.preventsRestart(finding) && finding.member().equals(status.id()))) {
             // The warning has the file and the remedy, which may be the same for thousands of groups.
-            group.setProblem("node " + status.id() + NO_RESTART);
+            group.setProblem("node " + status.id() + " can't restart").setOnlyPreventsRestart(true);
         }
         findings.stream()
                 .filter(finding -> finding.isProblem() && finding.member().equals(status.id()))
                 .findFirst()
-                .ifPresent(problem -> group.setProblem(problem.detail()));
-        status.exclusion().ifPresent(why -> group.setProblem(why.detail()));
+                .ifPresent(problem -> group.setProblem(problem.detail()).setOnlyPreventsRestart(false));
+        status.exclusion().ifPresent(why -> group.setProblem(why.detail()).setOnlyPreventsRestart(false));
         for (Health.Finding finding : findings) {
             if (!finding.member().equals(status.id()) || finding.isProblem() || Part.LINK.isNamedBy(finding)) {
                 continue;

@@ -18,6 +18,7 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.RequestTrace;
+import io.balsa.raft.internal.port.Version2Texts;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
@@ -44,7 +45,13 @@ public final class ClientCodec {
                 ClientResponseFrame.class,
                 Configuration.class,
                 MemoryUse.class,
-                MemoryBudget.class);
+                RejectionCodec.class,
+                MemoryBudget.class,
+                ClientResponse.Code.class,
+                Version2Texts.class);
+        // The JDK generates a class when a pattern switch first runs, which takes heap and time.
+        builderOf(new ClientRequest.Status());
+        builderOf(new ClientResponse.Done());
     }
 
     private ClientCodec() {}
@@ -92,49 +99,46 @@ public final class ClientCodec {
     }
 
     public static ClientRequestFrame toFrame(long correlationId, ClientRequest request) {
-        if (request instanceof ClientRequest.Forward forward) {
-            return toFrame(correlationId, forward.request()).toBuilder()
-                    .setForward(true)
-                    .build();
-        }
-        ClientRequestFrame.Builder frame = ClientRequestFrame.newBuilder().setCorrelationId(correlationId);
-        if (request instanceof ClientRequest.Propose r) {
-            frame.setPropose(ClientRequestFrame.Propose.newBuilder()
-                    .setCommand(wrap(r.command()))
-                    .setUpkeep(r.isUpkeep())
-                    .setTimeoutMillis(r.timeoutMillis())
-                    .setTrace(wrap(r.trace().traceParent())));
-        } else if (request instanceof ClientRequest.Read r) {
-            frame.setRead(ClientRequestFrame.Read.newBuilder()
-                    .setConsistency(toProto(r.consistency()))
-                    .setMinIndex(r.minIndex())
-                    .setQuery(wrap(r.query()))
-                    .setTimeoutMillis(r.timeoutMillis())
-                    .setTrace(wrap(r.trace().traceParent()))
-                    .setWatch(r.isWatched()));
-        } else if (request instanceof ClientRequest.Status) {
-            frame.setStatus(ClientRequestFrame.Status.getDefaultInstance());
-        } else if (request instanceof ClientRequest.SnapshotPart r) {
-            frame.setStatus(ClientRequestFrame.Status.getDefaultInstance())
-                    .setSnapshotPart(ClientRequestFrame.SnapshotPart.newBuilder()
-                            .setIndex(r.index())
-                            .setOffset(r.offset()));
-        } else if (request instanceof ClientRequest.ForPart r) {
-            frame.setStatus(ClientRequestFrame.Status.getDefaultInstance())
-                    .setForPart(ClientRequestFrame.ForPart.newBuilder()
-                            .setPart(r.part())
-                            .setContent(wrap(r.content()))
-                            .setChange(r.isChange())
-                            .setTimeoutMillis(r.timeoutMillis()));
-        } else if (request instanceof ClientRequest.ChangeMembership r) {
-            frame.setChangeMembership(toProto(r.change()));
-        } else if (request instanceof ClientRequest.TransferLeadership r) {
-            frame.setTransferLeadership(ClientRequestFrame.TransferLeadership.newBuilder()
-                    .setTarget(r.target().map(NodeId::value).orElse("")));
-        } else {
-            throw new IllegalArgumentException("no protobuf for " + request.getClass());
-        }
-        return frame.build();
+        return builderOf(request).setCorrelationId(correlationId).build();
+    }
+
+    private static ClientRequestFrame.Builder builderOf(ClientRequest request) {
+        ClientRequestFrame.Builder frame = ClientRequestFrame.newBuilder();
+        return switch (request) {
+            case ClientRequest.Forward(ClientRequest forwarded) ->
+                builderOf(forwarded).setForward(true);
+            case ClientRequest.Propose r ->
+                frame.setPropose(ClientRequestFrame.Propose.newBuilder()
+                        .setCommand(wrap(r.command()))
+                        .setUpkeep(r.isUpkeep())
+                        .setTimeoutMillis(r.timeoutMillis())
+                        .setTrace(wrap(r.trace().traceParent())));
+            case ClientRequest.Read r ->
+                frame.setRead(ClientRequestFrame.Read.newBuilder()
+                        .setConsistency(toProto(r.consistency()))
+                        .setMinIndex(r.minIndex())
+                        .setQuery(wrap(r.query()))
+                        .setTimeoutMillis(r.timeoutMillis())
+                        .setTrace(wrap(r.trace().traceParent()))
+                        .setWatch(r.isWatched()));
+            case ClientRequest.Status _ -> frame.setStatus(ClientRequestFrame.Status.getDefaultInstance());
+            case ClientRequest.SnapshotPart r ->
+                frame.setStatus(ClientRequestFrame.Status.getDefaultInstance())
+                        .setSnapshotPart(ClientRequestFrame.SnapshotPart.newBuilder()
+                                .setIndex(r.index())
+                                .setOffset(r.offset()));
+            case ClientRequest.ForPart r ->
+                frame.setStatus(ClientRequestFrame.Status.getDefaultInstance())
+                        .setForPart(ClientRequestFrame.ForPart.newBuilder()
+                                .setPart(r.part())
+                                .setContent(wrap(r.content()))
+                                .setChange(r.isChange())
+                                .setTimeoutMillis(r.timeoutMillis()));
+            case ClientRequest.ChangeMembership r -> frame.setChangeMembership(toProto(r.change()));
+            case ClientRequest.TransferLeadership r ->
+                frame.setTransferLeadership(ClientRequestFrame.TransferLeadership.newBuilder()
+                        .setTarget(r.target().map(NodeId::value).orElse("")));
+        };
     }
 
     /**
@@ -224,69 +228,67 @@ public final class ClientCodec {
     }
 
     public static ClientResponseFrame toFrame(long correlationId, ClientResponse response) {
-        ClientResponseFrame.Builder frame = ClientResponseFrame.newBuilder().setCorrelationId(correlationId);
-        if (response instanceof ClientResponse.Applied r) {
-            frame.setApplied(
-                    ClientResponseFrame.Applied.newBuilder().setIndex(r.index()).setResult(wrap(r.result())));
-        } else if (response instanceof ClientResponse.Answer r) {
-            frame.setAnswer(ClientResponseFrame.Answer.newBuilder()
-                    .setAppliedIndex(r.appliedIndex())
-                    .setAnswer(wrap(r.answer()))
-                    .setHasMore(r.hasMore()));
-        } else if (response instanceof ClientResponse.Status r) {
-            ClientResponseFrame.Status.Builder status = toProto(r.status()).toBuilder();
-            r.encrypts().ifPresent(status::setEncrypts);
-            frame.setStatus(status);
-        } else if (response instanceof ClientResponse.SnapshotPart r) {
-            frame.setSnapshotPart(ClientResponseFrame.SnapshotPart.newBuilder()
-                    .setIndex(r.index())
-                    .setSizeBytes(r.sizeBytes())
-                    .setData(wrap(r.data())));
-        } else if (response instanceof ClientResponse.NotLeader r) {
-            ClientResponseFrame.NotLeader.Builder notLeader = ClientResponseFrame.NotLeader.newBuilder();
-            r.leader().ifPresent(hint -> notLeader.setLeader(toProto(hint)));
-            frame.setNotLeader(notLeader);
-        } else if (response instanceof ClientResponse.Busy r) {
-            frame.setBusy(ClientResponseFrame.Busy.newBuilder().setReason(r.reason()));
-        } else if (response instanceof ClientResponse.Unavailable r) {
-            frame.setUnavailable(ClientResponseFrame.Unavailable.newBuilder().setReason(r.reason()));
-        } else if (response instanceof ClientResponse.Invalid r) {
-            frame.setInvalid(ClientResponseFrame.Invalid.newBuilder().setReason(r.reason()));
-        } else if (response instanceof ClientResponse.NoRoom r) {
-            // Older clients read this response as Invalid, and do not try again either.
-            frame.setInvalid(ClientResponseFrame.Invalid.newBuilder()
-                    .setReason(r.reason())
-                    .setNoRoom(true));
-        } else if (response instanceof ClientResponse.Denied r) {
-            // Like NoRoom for older clients.
-            frame.setInvalid(ClientResponseFrame.Invalid.newBuilder()
-                    .setReason(r.reason())
-                    .setDenied(true));
-        } else if (response instanceof ClientResponse.ReadTimedOut) {
-            frame.setReadTimedOut(ClientResponseFrame.ReadTimedOut.getDefaultInstance());
-        } else if (response instanceof ClientResponse.Unknown r) {
-            frame.setUnknown(ClientResponseFrame.Unknown.newBuilder().setReason(r.reason()));
-        } else if (response instanceof ClientResponse.Done) {
-            frame.setDone(ClientResponseFrame.Done.getDefaultInstance());
-        } else if (response instanceof ClientResponse.Refused r) {
-            frame.setRefused(ClientResponseFrame.Refused.newBuilder()
-                    .setTryAgain(r.tryAgain())
-                    .setReason(r.reason()));
-        } else if (response instanceof ClientResponse.TransferTimedOut) {
-            frame.setTransferTimedOut(ClientResponseFrame.TransferTimedOut.getDefaultInstance());
-        } else {
-            throw new IllegalArgumentException("no protobuf for " + response.getClass());
-        }
-        return frame.build();
+        return builderOf(response).setCorrelationId(correlationId).build();
     }
 
-    private static ClientResponse fromProto(ClientResponseFrame.Invalid invalid) {
-        if (invalid.getDenied()) {
-            return new ClientResponse.Denied(invalid.getReason());
-        }
-        return invalid.getNoRoom()
-                ? new ClientResponse.NoRoom(invalid.getReason())
-                : new ClientResponse.Invalid(invalid.getReason());
+    private static ClientResponseFrame.Builder builderOf(ClientResponse response) {
+        ClientResponseFrame.Builder frame = ClientResponseFrame.newBuilder();
+        return switch (response) {
+            case ClientResponse.Applied r ->
+                frame.setApplied(ClientResponseFrame.Applied.newBuilder()
+                        .setIndex(r.index())
+                        .setResult(wrap(r.result())));
+            case ClientResponse.Answer r ->
+                frame.setAnswer(ClientResponseFrame.Answer.newBuilder()
+                        .setAppliedIndex(r.appliedIndex())
+                        .setAnswer(wrap(r.answer()))
+                        .setHasMore(r.hasMore()));
+            case ClientResponse.Status r -> {
+                ClientResponseFrame.Status.Builder status = toProto(r.status()).toBuilder();
+                r.encrypts().ifPresent(status::setEncrypts);
+                yield frame.setStatus(status);
+            }
+            case ClientResponse.SnapshotPart r ->
+                frame.setSnapshotPart(ClientResponseFrame.SnapshotPart.newBuilder()
+                        .setIndex(r.index())
+                        .setSizeBytes(r.sizeBytes())
+                        .setData(wrap(r.data())));
+            case ClientResponse.NotLeader r -> {
+                ClientResponseFrame.NotLeader.Builder notLeader = ClientResponseFrame.NotLeader.newBuilder();
+                r.leader().ifPresent(hint -> notLeader.setLeader(toProto(hint)));
+                yield frame.setNotLeader(notLeader);
+            }
+            case ClientResponse.Busy r ->
+                frame.setCode(RejectionCodec.toProto(r.code()))
+                        .setBusy(ClientResponseFrame.Busy.newBuilder()
+                                .setReason(r.reason())
+                                .setRatePerSecond(r.ratePerSecond()));
+            case ClientResponse.Unavailable r ->
+                frame.setCode(RejectionCodec.toProto(r.code()))
+                        .setUnavailable(
+                                ClientResponseFrame.Unavailable.newBuilder().setReason(r.reason()));
+            case ClientResponse.Invalid r -> frame.setInvalid(invalid(r.reason()));
+            case ClientResponse.NoRoom r -> frame.setInvalid(invalid(r.reason()).setNoRoom(true));
+            case ClientResponse.Denied r ->
+                frame.setCode(RejectionCodec.toProto(r.code()))
+                        .setInvalid(invalid(r.reason()).setDenied(true));
+            case ClientResponse.ReadTimedOut _ ->
+                frame.setReadTimedOut(ClientResponseFrame.ReadTimedOut.getDefaultInstance());
+            case ClientResponse.Unknown r ->
+                frame.setUnknown(ClientResponseFrame.Unknown.newBuilder().setReason(r.reason()));
+            case ClientResponse.Done _ -> frame.setDone(ClientResponseFrame.Done.getDefaultInstance());
+            case ClientResponse.Refused r ->
+                frame.setCode(RejectionCodec.toProto(r.code()))
+                        .setRefused(ClientResponseFrame.Refused.newBuilder()
+                                .setTryAgain(r.tryAgain())
+                                .setReason(r.reason()));
+            case ClientResponse.TransferTimedOut _ ->
+                frame.setTransferTimedOut(ClientResponseFrame.TransferTimedOut.getDefaultInstance());
+        };
+    }
+
+    private static ClientResponseFrame.Invalid.Builder invalid(String reason) {
+        return ClientResponseFrame.Invalid.newBuilder().setReason(reason);
     }
 
     public static ClientResponse fromFrame(ClientResponseFrame frame) throws MalformedFrameException {
@@ -316,46 +318,43 @@ public final class ClientCodec {
                 yield new ClientResponse.NotLeader(
                         notLeader.hasLeader() ? Optional.of(fromProto(notLeader.getLeader())) : Optional.empty());
             }
-            case BUSY -> new ClientResponse.Busy(frame.getBusy().getReason());
-            case UNAVAILABLE ->
-                new ClientResponse.Unavailable(frame.getUnavailable().getReason());
-            case INVALID -> fromProto(frame.getInvalid());
+            case BUSY -> RejectionCodec.busy(frame);
+            case UNAVAILABLE -> RejectionCodec.unavailable(frame);
+            case INVALID -> RejectionCodec.invalid(frame);
             case READ_TIMED_OUT -> new ClientResponse.ReadTimedOut();
             case UNKNOWN -> new ClientResponse.Unknown(frame.getUnknown().getReason());
             case DONE -> new ClientResponse.Done();
-            case REFUSED ->
-                new ClientResponse.Refused(
-                        frame.getRefused().getTryAgain(), frame.getRefused().getReason());
+            case REFUSED -> RejectionCodec.refused(frame);
             case TRANSFER_TIMED_OUT -> new ClientResponse.TransferTimedOut();
             case KEEP_ALIVE, RESPONSE_NOT_SET -> throw new MalformedFrameException("a frame without a known response");
         };
     }
 
-    private static ClientRequestFrame.ChangeMembership toProto(MembershipChange change) {
+    private static ClientRequestFrame.ChangeMembership.Builder toProto(MembershipChange change) {
         ClientRequestFrame.ChangeMembership.Builder builder = ClientRequestFrame.ChangeMembership.newBuilder();
-        if (change instanceof MembershipChange.AddLearner add) {
-            builder.setAddLearner(ClientRequestFrame.AddLearner.newBuilder()
-                    .setNodeId(add.id().value())
-                    .setAddress(add.address()));
-        } else if (change instanceof MembershipChange.Promote promote) {
-            builder.setPromote(ClientRequestFrame.Promote.newBuilder()
-                    .setNodeId(promote.id().value()));
-        } else if (change instanceof MembershipChange.Demote demote) {
-            builder.setDemote(
-                    ClientRequestFrame.Demote.newBuilder().setNodeId(demote.id().value()));
-        } else if (change instanceof MembershipChange.Remove remove) {
-            builder.setRemove(
-                    ClientRequestFrame.Remove.newBuilder().setNodeId(remove.id().value()));
-        } else if (change instanceof MembershipChange.Move move) {
-            builder.setMove(ClientRequestFrame.Move.newBuilder()
-                    .setNodeId(move.id().value())
-                    .setAddress(move.address()));
-        } else if (change instanceof MembershipChange.Replace replace) {
-            builder.setReplace(ClientRequestFrame.Replace.newBuilder()
-                    .setVoter(replace.voter().value())
-                    .setLearner(replace.learner().value()));
-        }
-        return builder.build();
+        return switch (change) {
+            case MembershipChange.AddLearner add ->
+                builder.setAddLearner(ClientRequestFrame.AddLearner.newBuilder()
+                        .setNodeId(add.id().value())
+                        .setAddress(add.address()));
+            case MembershipChange.Promote promote ->
+                builder.setPromote(ClientRequestFrame.Promote.newBuilder()
+                        .setNodeId(promote.id().value()));
+            case MembershipChange.Demote demote ->
+                builder.setDemote(ClientRequestFrame.Demote.newBuilder()
+                        .setNodeId(demote.id().value()));
+            case MembershipChange.Remove remove ->
+                builder.setRemove(ClientRequestFrame.Remove.newBuilder()
+                        .setNodeId(remove.id().value()));
+            case MembershipChange.Move move ->
+                builder.setMove(ClientRequestFrame.Move.newBuilder()
+                        .setNodeId(move.id().value())
+                        .setAddress(move.address()));
+            case MembershipChange.Replace replace ->
+                builder.setReplace(ClientRequestFrame.Replace.newBuilder()
+                        .setVoter(replace.voter().value())
+                        .setLearner(replace.learner().value()));
+        };
     }
 
     private static MembershipChange fromProto(ClientRequestFrame.ChangeMembership frame)

@@ -84,13 +84,7 @@ public final class Handshake {
     public static HelloReply judge(Hello hello, Hello.Kind expected, NodeIdentity self, ProtocolVersions versions) {
         OptionalInt version = versions.newestCommon(hello.getMinVersion(), hello.getMaxVersion());
         if (version.isEmpty()) {
-            return refuse(
-                    self,
-                    HelloReply.Verdict.UNSUPPORTED_VERSION,
-                    "this server speaks protocol versions " + versions.min() + " to " + versions.max()
-                            + ", the other side "
-                            + Integer.toUnsignedString(hello.getMinVersion()) + " to "
-                            + Integer.toUnsignedString(hello.getMaxVersion()));
+            return unsupported(hello, self, versions);
         }
         if (hello.getKind() != expected) {
             return refuse(
@@ -110,6 +104,32 @@ public final class Handshake {
                     "this is cluster '" + self.clusterId() + "', not '" + Frames.printable(hello.getClusterId()) + "'");
         }
         return welcome(self, version.getAsInt());
+    }
+
+    private static HelloReply unsupported(Hello hello, NodeIdentity self, ProtocolVersions versions) {
+        String reason = "this server speaks protocol versions " + versions.min() + " to " + versions.max()
+                + ", the other side " + Integer.toUnsignedString(hello.getMinVersion()) + " to "
+                + Integer.toUnsignedString(hello.getMaxVersion());
+        if (Integer.compareUnsigned(hello.getMaxVersion(), versions.min()) < 0) {
+            reason += "; upgrade that side to " + versions.upgradeFrom(hello.getMaxVersion());
+        }
+        return reply(self, HelloReply.Verdict.UNSUPPORTED_VERSION)
+                .setReason(reason)
+                .setMaxVersion(versions.max())
+                .build();
+    }
+
+    /** The reason of a refusal, without control characters. If the server is too old, it says how to upgrade that. */
+    public static String reasonOf(HelloReply refusal, ProtocolVersions versions) {
+        String reason = Frames.printableText(refusal.getReason());
+        if (refusal.getVerdict() != HelloReply.Verdict.UNSUPPORTED_VERSION) {
+            return reason;
+        }
+        // A server that names no version speaks at most 2, and none that was offered.
+        int serverMax = refusal.getMaxVersion() == 0 ? Math.min(2, versions.min() - 1) : refusal.getMaxVersion();
+        return Integer.compareUnsigned(serverMax, versions.min()) < 0
+                ? reason + "; upgrade the server to " + versions.upgradeFrom(serverMax)
+                : reason;
     }
 
     /**

@@ -87,52 +87,51 @@ public final class PeerCodec {
                 .setFrom(message.from().value())
                 .setTo(message.to().value())
                 .setTerm(message.term());
-        if (message instanceof Message.PreVote m) {
-            frame.setPreVote(PeerFrame.PreVote.newBuilder()
-                    .setLastLogIndex(m.lastLogIndex())
-                    .setLastLogTerm(m.lastLogTerm()));
-        } else if (message instanceof Message.PreVoteResponse m) {
-            frame.setPreVoteResponse(PeerFrame.PreVoteResponse.newBuilder().setGranted(m.granted()));
-        } else if (message instanceof Message.RequestVote m) {
-            frame.setRequestVote(PeerFrame.RequestVote.newBuilder()
-                    .setLastLogIndex(m.lastLogIndex())
-                    .setLastLogTerm(m.lastLogTerm())
-                    .setLeadershipTransfer(m.leadershipTransfer()));
-        } else if (message instanceof Message.RequestVoteResponse m) {
-            frame.setRequestVoteResponse(
-                    PeerFrame.RequestVoteResponse.newBuilder().setGranted(m.granted()));
-        } else if (message instanceof Message.AppendEntries m) {
-            frame.setAppendEntries(heartbeat(m));
-        } else if (message instanceof Message.AppendEntriesAccepted m) {
-            frame.setAppendEntriesAccepted(PeerFrame.AppendEntriesAccepted.newBuilder()
-                    .setMatchIndex(m.matchIndex())
-                    .setRound(m.round())
-                    .setLoyaltyMillis(m.loyaltyMillis()));
-        } else if (message instanceof Message.AppendEntriesRejected m) {
-            frame.setAppendEntriesRejected(PeerFrame.AppendEntriesRejected.newBuilder()
-                    .setPrevLogIndex(m.prevLogIndex())
-                    .setConflictTerm(m.conflictTerm())
-                    .setConflictIndex(m.conflictIndex())
-                    .setRound(m.round())
-                    .setLoyaltyMillis(m.loyaltyMillis()));
-        } else if (message instanceof Message.TimeoutNow) {
-            frame.setTimeoutNow(PeerFrame.TimeoutNow.getDefaultInstance());
-        } else if (message instanceof Message.InstallSnapshot m) {
-            frame.setInstallSnapshot(installSnapshot(m));
-        } else if (message instanceof Message.InstallSnapshotResponse m) {
-            frame.setInstallSnapshotResponse(PeerFrame.InstallSnapshotResponse.newBuilder()
-                    .setSnapshotIndex(m.snapshotIndex())
-                    .setNextOffset(m.nextOffset()));
-        } else if (message instanceof Message.ReadIndexRequest m) {
-            frame.setReadIndexRequest(PeerFrame.ReadIndexRequest.newBuilder().setRequestId(m.requestId()));
-        } else if (message instanceof Message.ReadIndexResponse m) {
-            frame.setReadIndexResponse(PeerFrame.ReadIndexResponse.newBuilder()
-                    .setRequestId(m.requestId())
-                    .setIndex(m.index()));
-        } else {
-            throw new IllegalArgumentException("no protobuf for " + message.getClass());
-        }
-        return frame.build();
+        PeerFrame.Builder filled =
+                switch (message) {
+                    case Message.PreVote m ->
+                        frame.setPreVote(PeerFrame.PreVote.newBuilder()
+                                .setLastLogIndex(m.lastLogIndex())
+                                .setLastLogTerm(m.lastLogTerm()));
+                    case Message.PreVoteResponse m ->
+                        frame.setPreVoteResponse(
+                                PeerFrame.PreVoteResponse.newBuilder().setGranted(m.granted()));
+                    case Message.RequestVote m ->
+                        frame.setRequestVote(PeerFrame.RequestVote.newBuilder()
+                                .setLastLogIndex(m.lastLogIndex())
+                                .setLastLogTerm(m.lastLogTerm())
+                                .setLeadershipTransfer(m.leadershipTransfer()));
+                    case Message.RequestVoteResponse m ->
+                        frame.setRequestVoteResponse(
+                                PeerFrame.RequestVoteResponse.newBuilder().setGranted(m.granted()));
+                    case Message.AppendEntries m -> frame.setAppendEntries(heartbeat(m));
+                    case Message.AppendEntriesAccepted m ->
+                        frame.setAppendEntriesAccepted(PeerFrame.AppendEntriesAccepted.newBuilder()
+                                .setMatchIndex(m.matchIndex())
+                                .setRound(m.round())
+                                .setLoyaltyMillis(m.loyaltyMillis()));
+                    case Message.AppendEntriesRejected m ->
+                        frame.setAppendEntriesRejected(PeerFrame.AppendEntriesRejected.newBuilder()
+                                .setPrevLogIndex(m.prevLogIndex())
+                                .setConflictTerm(m.conflictTerm())
+                                .setConflictIndex(m.conflictIndex())
+                                .setRound(m.round())
+                                .setLoyaltyMillis(m.loyaltyMillis()));
+                    case Message.TimeoutNow _ -> frame.setTimeoutNow(PeerFrame.TimeoutNow.getDefaultInstance());
+                    case Message.InstallSnapshot m -> frame.setInstallSnapshot(installSnapshot(m));
+                    case Message.InstallSnapshotResponse m ->
+                        frame.setInstallSnapshotResponse(PeerFrame.InstallSnapshotResponse.newBuilder()
+                                .setSnapshotIndex(m.snapshotIndex())
+                                .setNextOffset(m.nextOffset()));
+                    case Message.ReadIndexRequest m ->
+                        frame.setReadIndexRequest(
+                                PeerFrame.ReadIndexRequest.newBuilder().setRequestId(m.requestId()));
+                    case Message.ReadIndexResponse m ->
+                        frame.setReadIndexResponse(PeerFrame.ReadIndexResponse.newBuilder()
+                                .setRequestId(m.requestId())
+                                .setIndex(m.index()));
+                };
+        return filled.build();
     }
 
     /** {@link EntriesFrame} writes the messages that have entries. */

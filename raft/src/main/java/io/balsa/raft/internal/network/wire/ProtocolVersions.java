@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.network.wire;
 
+import java.util.Map;
 import java.util.OptionalInt;
 
 /**
@@ -9,8 +10,14 @@ import java.util.OptionalInt;
  * @param max the newest one
  */
 public record ProtocolVersions(int min, int max) {
-    /** The versions that this build supports. */
-    public static final ProtocolVersions CURRENT = new ProtocolVersions(2, 2);
+    /**
+     * The versions that this build supports. A release that changes the protocol raises the newest one, and a release
+     * that deletes a fallback raises the oldest one.
+     */
+    public static final ProtocolVersions CURRENT = new ProtocolVersions(2, 3);
+
+    /** For each version that is no longer supported, the last release that speaks both it and the next one. */
+    private static final Map<Integer, String> BRIDGES = Map.of(1, "5b1043c9");
 
     public ProtocolVersions {
         if (min < 1 || max < min) {
@@ -22,5 +29,16 @@ public record ProtocolVersions(int min, int max) {
     OptionalInt newestCommon(int otherMin, int otherMax) {
         int common = Math.min(max, otherMax);
         return common >= Math.max(min, otherMin) ? OptionalInt.of(common) : OptionalInt.empty();
+    }
+
+    /**
+     * How to upgrade a side whose versions are all older than these. Only the newer side knows the releases between.
+     *
+     * @param olderMax the newest version of that side
+     */
+    String upgradeFrom(int olderMax) {
+        String bridge = BRIDGES.get(olderMax);
+        return (bridge == null ? "the releases between" : "release " + bridge)
+                + " first, as \"From an earlier preview\" in docs/operations/upgrading.md describes";
     }
 }

@@ -268,7 +268,21 @@ class NettyTransportHandshakeTest {
         updated.start(new RecordingReceiver());
         connect(old, B, updated);
         awaitOneWarning("can't connect to node b at 127.0.0.1:" + updated.port()
-                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 2 to 2, the other side 1 to 1");
+                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 2 to 3, the other side 1 to 1;"
+                + " upgrade that side to release 5b1043c9 first");
+    }
+
+    @Test
+    @Tag("case-93")
+    void aServerThatDialsOneOutsideItsRangeNamesTheReleaseToPassThrough() {
+        NettyTransport old = transport("test", A, new ProtocolVersions(1, 1), B);
+        NettyTransport updated = transport("test", B, ProtocolVersions.CURRENT, A);
+        old.start(new RecordingReceiver());
+        updated.start(new RecordingReceiver());
+        connect(updated, A, old);
+        awaitOneWarning("can't connect to node a at 127.0.0.1:" + old.port()
+                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 1 to 1, the other side 2 to 3;"
+                + " upgrade the server to release 5b1043c9 first");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.network.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.network.proto.HelloReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,5 +18,31 @@ class ProtocolVersionsTest {
         assertThat(versions.newestCommon(5, 9)).isEmpty();
         assertThat(versions.newestCommon(-1, -1)).isEmpty();
         assertThat(versions.newestCommon(4, 3)).isEmpty();
+    }
+
+    @Test
+    void eachDroppedVersionHasAReleaseToPassThrough() {
+        for (int dropped = 1; dropped < ProtocolVersions.CURRENT.min(); dropped++) {
+            assertThat(ProtocolVersions.CURRENT.upgradeFrom(dropped)).matches("release \\S+ first, .*");
+        }
+    }
+
+    @Test
+    void aServerThatNamesNoVersionInItsRefusalIsOlder() {
+        assertThat(Handshake.reasonOf(refusal(0), ProtocolVersions.CURRENT))
+                .startsWith("no common version; upgrade the server to release 5b1043c9 first");
+    }
+
+    @Test
+    void aNewerServerIsNotToldToUpgrade() {
+        assertThat(Handshake.reasonOf(refusal(9), ProtocolVersions.CURRENT)).isEqualTo("no common version");
+    }
+
+    private static HelloReply refusal(int maxVersion) {
+        return HelloReply.newBuilder()
+                .setVerdict(HelloReply.Verdict.UNSUPPORTED_VERSION)
+                .setReason("no common version")
+                .setMaxVersion(maxVersion)
+                .build();
     }
 }

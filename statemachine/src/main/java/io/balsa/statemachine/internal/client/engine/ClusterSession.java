@@ -14,6 +14,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Outcome;
 import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.internal.operation.ErrorReasons;
 import io.balsa.statemachine.internal.operation.SessionCheck;
 import io.balsa.statemachine.internal.proto.CloseSession;
 import io.balsa.statemachine.internal.proto.Command;
@@ -175,7 +176,7 @@ public final class ClusterSession {
     }
 
     private void expiredAtCluster(Error error) {
-        if (!isOver() && error.getMessage().equals(SessionCheck.OF_ANOTHER_CLIENT)) {
+        if (!isOver() && ErrorReasons.of(error) == Error.Reason.SESSION_OF_ANOTHER_CLIENT) {
             LOG.warn(
                     "the id of session {} belongs to another client now: the cluster has lost its data, and was set up again",
                     id);

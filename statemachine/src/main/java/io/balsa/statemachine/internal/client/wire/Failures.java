@@ -8,8 +8,10 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.internal.client.Futures;
-import io.balsa.raft.internal.network.connection.ConnectFailure;
+import io.balsa.statemachine.internal.operation.ErrorReasons;
+import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.session.CounterOverflowException;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.SessionExpiredException;
@@ -24,18 +26,10 @@ public final class Failures {
     /** Futures fail by themselves at their timeout. A blocked caller waits this much longer before it gives up on its own. */
     private static final Duration SLACK = Duration.ofSeconds(2);
 
-    /** The refusal of a server that does not know a query, in all versions. This client sends no query that is really empty. */
-    private static final String UNKNOWN_QUERY = "an empty query";
-
-    /** The same in a cluster with users, where only administrators may send what a server does not know. */
-    private static final String QUERY_WITHOUT_A_RIGHT = "'unknown query'";
-
-    /** How the Raft client reports its own limit, which has no exception class. */
-    private static final String TOO_MANY_CALLS = "too many calls";
-
     private Failures() {}
 
-    private static RequestException olderServer(String what) {
+    /** The failure of a request that a server is too old for. */
+    public static RequestException olderServer(String what) {
         return new OlderServerException(
                 what + " was refused: the server has an older version than this client, and does"
                         + " not know this request; update the servers of the cluster");
@@ -60,7 +54,7 @@ public final class Failures {
 
     /** Whether a call failed because the Raft client or a server has too many others. */
     public static boolean isAtLimit(Throwable failure) {
-        return unwrap(failure) instanceof BusyException || reason(failure).startsWith(TOO_MANY_CALLS);
+        return unwrap(failure) instanceof BusyException || FailureCode.CALL_LIMIT.isOf(failure);
     }
 
     /** The failure of a command, with its name. */
@@ -93,7 +87,7 @@ public final class Failures {
         if (cause instanceof BusyException) {
             return Wire.withCause(new NotAppliedException("no session could be opened: " + reason(cause)), cause);
         }
-        return isRefusal(cause) || (cause instanceof NotAppliedException && ConnectFailure.isAtConnectionLimit(cause))
+        return isRefusal(cause) || (cause instanceof NotAppliedException && FailureCode.CONNECTION_LIMIT.isOf(cause))
                 ? ofCommand(what, cause)
                 : Wire.withCause(
                         new NotAppliedException("no session could be opened: " + reason(cause)
@@ -113,7 +107,7 @@ public final class Failures {
         if (cause instanceof MalformedRequestException) {
             return Wire.withCause(new InvalidRequestException(what + " was refused: " + cause.getMessage()), cause);
         }
-        if (cause instanceof AccessDeniedException && cause.getMessage().contains(QUERY_WITHOUT_A_RIGHT)) {
+        if (FailureCode.UNKNOWN_QUERY.isOf(cause)) {
             return Wire.withCause(olderServer(what), cause);
         }
         if (cause instanceof AccessDeniedException) {
@@ -124,18 +118,15 @@ public final class Failures {
     }
 
     /** The refusal of a request by the state machine, with its name. */
-    public static RequestException ofRefusal(String what, io.balsa.statemachine.internal.proto.Error error) {
+    public static RequestException ofRefusal(String what, Error error) {
         return switch (error.getCode()) {
             case SESSION_EXPIRED ->
                 new SessionExpiredException(what
                         + " was not confirmed: the session has ended at the cluster, and its locks with it. It may have been"
                         + " applied before, and is not sent again: read the state to find out. The next request opens"
                         + " another session");
-            case INVALID ->
-                error.getMessage().equals(UNKNOWN_QUERY)
-                        ? olderServer(what)
-                        : new InvalidRequestException(what + " was refused: " + error.getMessage());
-            case LIMIT -> ofLimit(what, error.getMessage());
+            case INVALID -> ofInvalid(what, error);
+            case LIMIT -> ofLimit(what, error);
             case OTHER_GENERATION ->
                 new NotAppliedException(what + " was not answered: " + error.getMessage()
                         + ", so revisions from before mean nothing there; try again");
@@ -154,22 +145,30 @@ public final class Failures {
         };
     }
 
-    /** The code does not say whether a retry can help. The text does, and never changes, since it is part of the replicated state. */
-    private static RequestException ofLimit(String what, String limit) {
-        if (limit.startsWith("the values that the transaction reads")) {
+    private static RequestException ofInvalid(String what, Error error) {
+        Error.Reason reason = ErrorReasons.of(error);
+        if (reason == Error.Reason.UNKNOWN_QUERY) {
+            return olderServer(what);
+        }
+        RequestException invalid = new InvalidRequestException(what + " was refused: " + error.getMessage());
+        return reason == Error.Reason.EXPIRING_VALUE ? FailureCode.EXPIRING_VALUE.attachTo(invalid) : invalid;
+    }
+
+    private static RequestException ofLimit(String what, Error error) {
+        Error.Reason reason = ErrorReasons.of(error);
+        String limit = error.getMessage();
+        if (reason == Error.Reason.TRANSACTION_READS) {
             return new InvalidRequestException(what + " was refused: " + limit
                     + "; a retry can't help: get fewer values in it, or read them in a function of transact");
         }
-        boolean needsDeletion =
-                limit.endsWith(" keys") || limit.endsWith(" counters") || limit.startsWith("keys and values");
+        boolean needsDeletion = reason == Error.Reason.NEEDS_DELETION;
         return new NotAppliedException(what + " was refused: the cluster is at a limit: " + limit
                 + (needsDeletion ? "; a retry helps only after some were deleted" : "; try again later"));
     }
 
     /** Whether a command was rejected only because large results of earlier ones are not acknowledged yet. */
-    public static boolean isLimitOfResults(io.balsa.statemachine.internal.proto.Error error) {
-        return error.getCode() == io.balsa.statemachine.internal.proto.Error.Code.LIMIT
-                && error.getMessage().startsWith("the results that clients did not acknowledge");
+    public static boolean isLimitOfResults(Error error) {
+        return ErrorReasons.of(error) == Error.Reason.RESULT_BYTES;
     }
 
     /** The first cause of a failure, without the texts that callers added to it. */

@@ -46,6 +46,9 @@ public final class UserService implements RaftService, AutoCloseable {
 
     private static final String DONE = "done";
 
+    /** All queries without a known operation need the same. */
+    private static final Demand UNKNOWN_QUERY = Demands.ofQuery(new byte[0]);
+
     private final AccessGate gate;
     private final RaftService service;
     private final ClientIdentity client;
@@ -247,16 +250,22 @@ public final class UserService implements RaftService, AutoCloseable {
         Throwable cause = Futures.unwrap(failure);
         return cause instanceof ClientRefusedException refusal && refusal.tryAgain()
                 ? CompletableFuture.completedFuture(new ClientResponse.Unavailable(refusal.getMessage()))
-                : refuse(demand, "", "the client must log in again: " + cause.getMessage());
+                : refuse(demand, "", new ClientResponse.Denied("the client must log in again: " + cause.getMessage()));
     }
 
     private CompletableFuture<ClientResponse> refuse(Demand demand, UserRights rights) {
-        return refuse(rights.deniedIn(demand), rights.user(), rights.refusalOf(demand));
+        boolean isUnknown = rights.isProven() && demand.equals(UNKNOWN_QUERY);
+        return refuse(
+                rights.deniedIn(demand),
+                rights.user(),
+                new ClientResponse.Denied(
+                        rights.refusalOf(demand),
+                        isUnknown ? ClientResponse.Code.UNKNOWN_QUERY : ClientResponse.Code.OTHER));
     }
 
-    private CompletableFuture<ClientResponse> refuse(Demand demand, String user, String reason) {
+    private CompletableFuture<ClientResponse> refuse(Demand demand, String user, ClientResponse.Denied response) {
         tellOfRefusal(demand, user);
-        return CompletableFuture.completedFuture(new ClientResponse.Denied(reason));
+        return CompletableFuture.completedFuture(response);
     }
 
     private void tellOfRefusal(Demand demand, String user) {

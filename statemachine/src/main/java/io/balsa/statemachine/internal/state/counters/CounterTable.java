@@ -135,7 +135,7 @@ public final class CounterTable {
     /** @param added how many counters may be new with this one */
     private void checkRoom(long before, long after, int added) throws Refused {
         if (before == 0 && after != 0 && counters.size() + reserved + added > limits.of(StateLimit.COUNTERS)) {
-            throw Refused.limit("there are " + limits.of(StateLimit.COUNTERS) + " counters");
+            throw Refused.needsDeletion("there are " + limits.of(StateLimit.COUNTERS) + " counters");
         }
     }
 

@@ -253,16 +253,16 @@ public final class KeyValueStore {
 
     private void checkSession(int addedKeys, LiveSession session) throws Refused {
         if (addedKeys > 0 && session.valueCount() + addedKeys > limits.of(StateLimit.SESSION_KEYS)) {
-            throw Refused.limit("the session has " + limits.of(StateLimit.SESSION_KEYS) + " keys");
+            throw Refused.needsDeletion("the session has " + limits.of(StateLimit.SESSION_KEYS) + " keys");
         }
     }
 
     private void checkRoom(int addedKeys, long addedBytes) throws Refused {
         if (addedKeys > 0 && table.size() + reservedKeys + addedKeys > limits.of(StateLimit.KEYS)) {
-            throw Refused.limit("there are " + limits.of(StateLimit.KEYS) + " keys");
+            throw Refused.needsDeletion("there are " + limits.of(StateLimit.KEYS) + " keys");
         }
         if (addedBytes > 0 && table.bytes() + reservedBytes + addedBytes > limits.of(StateLimit.KEY_VALUE_BYTES)) {
-            throw Refused.limit("keys and values have " + limits.of(StateLimit.KEY_VALUE_BYTES) + " bytes");
+            throw Refused.needsDeletion("keys and values have " + limits.of(StateLimit.KEY_VALUE_BYTES) + " bytes");
         }
     }
 

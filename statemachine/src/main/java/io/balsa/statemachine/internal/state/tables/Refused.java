@@ -1,6 +1,5 @@
 package io.balsa.statemachine.internal.state.tables;
 
-import io.balsa.statemachine.internal.operation.SessionCheck;
 import io.balsa.statemachine.internal.proto.Error;
 
 /**
@@ -16,9 +15,17 @@ public final class Refused extends Exception {
     private final Error error;
 
     private Refused(Error.Code code, String message) {
+        this(code, Error.Reason.OTHER, message);
+    }
+
+    private Refused(Error.Code code, Error.Reason reason, String message) {
         // Without a stack trace: refusals are frequent, and the trace is never read.
         super(message, null, false, false);
-        error = Error.newBuilder().setCode(code).setMessage(message).build();
+        error = Error.newBuilder()
+                .setCode(code)
+                .setMessage(message)
+                .setReason(reason)
+                .build();
     }
 
     public static Refused invalid(String message) {
@@ -29,12 +36,38 @@ public final class Refused extends Exception {
         return new Refused(Error.Code.LIMIT, message);
     }
 
+    /** A limit that clients handle in a way of its own. */
+    public static Refused limit(Error.Reason reason, String message) {
+        return new Refused(Error.Code.LIMIT, reason, message);
+    }
+
+    /** A limit on keys or counters, which nothing but a deletion frees. */
+    public static Refused needsDeletion(String message) {
+        return limit(Error.Reason.NEEDS_DELETION, message);
+    }
+
+    /** A query of a newer client has a field that this server skips, so it looks empty. */
+    public static Refused unknownQuery() {
+        return new Refused(Error.Code.INVALID, Error.Reason.UNKNOWN_QUERY, "an empty query");
+    }
+
+    public static Refused expiringValue(String key) {
+        return new Refused(
+                Error.Code.INVALID,
+                Error.Reason.EXPIRING_VALUE,
+                "'" + key + "' ends by itself;"
+                        + " only one of the groups can name such keys in a transaction over several groups");
+    }
+
     public static Refused sessionExpired() {
         return new Refused(Error.Code.SESSION_EXPIRED, "no such session: it expired or was closed");
     }
 
     public static Refused sessionOfAnotherClient() {
-        return new Refused(Error.Code.SESSION_EXPIRED, SessionCheck.OF_ANOTHER_CLIENT);
+        return new Refused(
+                Error.Code.SESSION_EXPIRED,
+                Error.Reason.SESSION_OF_ANOTHER_CLIENT,
+                "the session with this id belongs to another client");
     }
 
     public static Refused outOfOrder() {

@@ -6,6 +6,7 @@ import io.balsa.statemachine.internal.proto.ActionResult;
 import io.balsa.statemachine.internal.proto.CounterKind;
 import io.balsa.statemachine.internal.proto.CounterState;
 import io.balsa.statemachine.internal.proto.Delete;
+import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.Put;
 import io.balsa.statemachine.internal.proto.RegisterService;
 import io.balsa.statemachine.internal.proto.Result;
@@ -189,8 +190,10 @@ final class TransactionActions {
             }
         }
         if (bytes > limits.of(StateLimit.TRANSACTION_BYTES)) {
-            throw Refused.limit("the values that the transaction reads have more than "
-                    + limits.of(StateLimit.TRANSACTION_BYTES) + " bytes");
+            throw Refused.limit(
+                    Error.Reason.TRANSACTION_READS,
+                    "the values that the transaction reads have more than " + limits.of(StateLimit.TRANSACTION_BYTES)
+                            + " bytes");
         }
     }
 

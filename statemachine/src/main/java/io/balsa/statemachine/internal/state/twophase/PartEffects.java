@@ -105,9 +105,7 @@ public final class PartEffects {
                 return;
             }
             if (value.session() != null || usedFormat.getAsInt() < FormatVersions.EIGHTH) {
-                throw Refused.invalid(
-                        "'" + key
-                                + "' ends by itself; only one of the groups can name such keys in a transaction over several groups");
+                throw Refused.expiringValue(key);
             }
             if (value.deadlineMillis() <= clock.millis()) {
                 // Otherwise parts that overlap could keep the value forever.

@@ -45,12 +45,10 @@ public sealed interface HeldRun<T> {
      * @throws CompletionException if the action failed, with its failure as the cause
      */
     default T orElseThrow() {
-        if (this instanceof Completed<T> completed) {
-            return completed.value();
-        }
-        if (this instanceof Failed<T> failed) {
-            throw new CompletionException(failed.failure());
-        }
-        throw LockLostException.of((Lost<T>) this);
+        return switch (this) {
+            case Completed<T> completed -> completed.value();
+            case Failed<T> failed -> throw new CompletionException(failed.failure());
+            case Lost<T> lost -> throw LockLostException.of(lost);
+        };
     }
 }

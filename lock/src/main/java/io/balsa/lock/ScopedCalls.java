@@ -124,7 +124,8 @@ final class ScopedCalls {
         if (run instanceof HeldRun.Failed<T> failed) {
             throw (E) failed.failure();
         }
-        return run.orElseThrow();
+        // The work may have filled the heap, so this is no place for the first run of a switch. See FullHeap.
+        return ((HeldRun.Completed<T>) run).value();
     }
 
     static <T> CompletableFuture<T> callAsync(

@@ -115,16 +115,14 @@ final class ConsulQueue {
                 return;
             }
         }
-        Outcome outcome = first.attempt();
-        if (outcome instanceof Outcome.Held held) {
-            awaitFree(key, held.index());
-        } else if (outcome instanceof Outcome.Later) {
-            nextAfter(longerPause(key), key);
-        } else {
-            if (outcome instanceof Outcome.Done) {
+        switch (first.attempt()) {
+            case Outcome.Held held -> awaitFree(key, held.index());
+            case Outcome.Later _ -> nextAfter(longerPause(key), key);
+            case Outcome.Overtaken _ -> next(key);
+            case Outcome.Done _ -> {
                 leave(first);
+                next(key);
             }
-            next(key);
         }
     }
 

@@ -181,13 +181,12 @@ final class WaitQueues {
         }
 
         private long pauseNanos(Attempt last) {
-            if (last instanceof Attempt.Busy busy) {
-                return busy.againNanos();
-            }
-            if (last instanceof Attempt.Granted granted) {
-                return Math.min(pollNanos, granted.holding().ttl().toNanos());
-            }
-            return BACKOFF.jitteredNanos(failures - 1);
+            return switch (last) {
+                case Attempt.Busy busy -> busy.againNanos();
+                case Attempt.Granted granted ->
+                    Math.min(pollNanos, granted.holding().ttl().toNanos());
+                case Attempt.Failed _ -> BACKOFF.jitteredNanos(failures - 1);
+            };
         }
     }
 }

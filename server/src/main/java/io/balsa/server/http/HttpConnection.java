@@ -286,22 +286,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void answer(ChannelHandlerContext context, Pages.Source source, Call call, Reply reply) {
-        if (source instanceof Pages.Quick quick) {
-            make(context, quick.page(), reply);
-            return;
+        switch (source) {
+            case Pages.Quick quick -> make(context, quick.page(), reply);
+            case Pages.Made made ->
+                handOff(
+                        context,
+                        source,
+                        call,
+                        reply,
+                        () -> make(context, () -> made.page().apply(call), reply));
+            case Pages.Events _
+            when reply.isHead() -> answer(context, new Page(Page.OK, HttpEvents.CONTENT_TYPE, new byte[0]), reply);
+            case Pages.Events events ->
+                handOff(context, source, call, reply, () -> watch(context, events, call, reply));
         }
-        if (source instanceof Pages.Events && reply.isHead()) {
-            answer(context, new Page(Page.OK, HttpEvents.CONTENT_TYPE, new byte[0]), reply);
-            return;
-        }
+    }
+
+    /** Runs work that may block off the network thread, or rejects the call if too many are in flight. */
+    private void handOff(ChannelHandlerContext context, Pages.Source source, Call call, Reply reply, Runnable work) {
         try {
-            call.makers().execute(() -> {
-                if (source instanceof Pages.Made made) {
-                    make(context, () -> made.page().apply(call), reply);
-                } else if (source instanceof Pages.Events events) {
-                    watch(context, events, call, reply);
-                }
-            });
+            call.makers().execute(work);
         } catch (RejectedExecutionException tooMany) {
             reject(context, source, call, reply, Gate.pageOf(call, tooMany));
         }

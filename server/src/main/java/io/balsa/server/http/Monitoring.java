@@ -187,17 +187,19 @@ public final class Monitoring implements AutoCloseable {
 
     private void add(Api api) {
         for (Api.Route route : api.routes()) {
-            if (route instanceof Api.Shown shown) {
-                Content content = shown.page().showsValues() ? Content.VALUES : Content.NAMES;
-                pages.addWaiting(shown.path(), shown.inputs(), guarded(content, call -> answer(shown, call)));
-            } else if (route instanceof Api.Served served) {
-                pages.add(
-                        served.path(),
-                        served.method(),
-                        served.inputs(),
-                        guarded(Content.VALUES, call -> answer(served, call)));
-            } else if (route instanceof Api.Watched watched) {
-                pages.addEvents(watched.path(), watched.inputs(), (call, events) -> watch(watched, call, events));
+            switch (route) {
+                case Api.Shown shown -> {
+                    Content content = shown.page().showsValues() ? Content.VALUES : Content.NAMES;
+                    pages.addWaiting(shown.path(), shown.inputs(), guarded(content, call -> answer(shown, call)));
+                }
+                case Api.Served served ->
+                    pages.add(
+                            served.path(),
+                            served.method(),
+                            served.inputs(),
+                            guarded(Content.VALUES, call -> answer(served, call)));
+                case Api.Watched watched ->
+                    pages.addEvents(watched.path(), watched.inputs(), (call, events) -> watch(watched, call, events));
             }
         }
     }

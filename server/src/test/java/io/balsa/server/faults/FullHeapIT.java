@@ -49,7 +49,7 @@ class FullHeapIT {
         }
     }
 
-    /** A class whose static initializer meets a full heap is unusable from then on. */
+    /** A class whose static initializer meets a full heap is unusable from then on. So may be a new switch. */
     @Test
     void backgroundWorkRunsNoStaticInitializer() {
         try (JarCluster cluster = JarCluster.start(directory, 1);
@@ -66,8 +66,8 @@ class FullHeapIT {
                             .takeWhile(line -> !line.equals("done"))
                             .filter(line -> line.contains("Initializing '")))
                     .isNotEmpty()
-                    .filteredOn(line ->
-                            line.contains("'io/balsa/") && !line.contains("(no method)") && !line.contains("$$Lambda"))
+                    .filteredOn(line -> line.contains("'io/balsa/") && !line.contains("$$Lambda"))
+                    .filteredOn(line -> !line.contains("(no method)") || line.contains("$$TypeSwitch"))
                     .isEmpty();
         }
     }

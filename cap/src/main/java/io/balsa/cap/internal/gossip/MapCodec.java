@@ -79,48 +79,53 @@ public final class MapCodec {
         }
 
         MapFrame.Builder write(MapMessage message) {
-            if (message instanceof MapMessage.Digest digest) {
-                frame.setDigest(MapFrame.Digest.newBuilder()
-                        .setPurpose(PURPOSES_BY_CODE.indexOf(digest.purpose()))
-                        .setSeen(vector(digest.seen()))
-                        .setHash(digest.hash())
-                        .setMillis(digest.time().millis())
-                        .setCount(digest.time().count())
-                        .setWallMillis(digest.wallMillis()));
-            } else if (message instanceof MapMessage.Updates updates) {
-                MapFrame.Updates.Builder written = MapFrame.Updates.newBuilder()
-                        .setAfter(vector(updates.after()))
-                        .setUpTo(vector(updates.upTo()));
-                updates.items().forEach(item -> written.addItems(item(item)));
-                frame.setUpdates(written);
-            } else if (message instanceof MapMessage.TooFar) {
-                frame.setTooFar(MapFrame.TooFar.getDefaultInstance());
-            } else if (message instanceof MapMessage.AskDifference ask) {
-                MapFrame.AskDifference.Builder written =
-                        MapFrame.AskDifference.newBuilder().setFrom(ask.from()).setComparison(ask.comparison());
-                for (long hash : ask.hashes()) {
-                    written.addHashes(hash);
+            switch (message) {
+                case MapMessage.Digest digest ->
+                    frame.setDigest(MapFrame.Digest.newBuilder()
+                            .setPurpose(PURPOSES_BY_CODE.indexOf(digest.purpose()))
+                            .setSeen(vector(digest.seen()))
+                            .setHash(digest.hash())
+                            .setMillis(digest.time().millis())
+                            .setCount(digest.time().count())
+                            .setWallMillis(digest.wallMillis()));
+                case MapMessage.Updates updates -> {
+                    MapFrame.Updates.Builder written = MapFrame.Updates.newBuilder()
+                            .setAfter(vector(updates.after()))
+                            .setUpTo(vector(updates.upTo()));
+                    updates.items().forEach(item -> written.addItems(item(item)));
+                    frame.setUpdates(written);
                 }
-                frame.setAskDifference(written);
-            } else if (message instanceof MapMessage.Bucket bucket) {
-                MapFrame.Bucket.Builder written = MapFrame.Bucket.newBuilder()
-                        .setBucket(bucket.bucket())
-                        .setSeen(vector(bucket.seen()))
-                        .setComparison(bucket.comparison());
-                bucket.items().forEach(item -> written.addItems(item(item)));
-                frame.setBucket(written);
-            } else if (message instanceof MapMessage.AskKey ask) {
-                MapFrame.AskKey.Builder written = MapFrame.AskKey.newBuilder().setRequest(ask.request());
-                ask.key().ifPresent(written::setKey);
-                frame.setAskKey(written);
-            } else if (message instanceof MapMessage.KeyState state) {
-                MapFrame.KeyState.Builder written = MapFrame.KeyState.newBuilder()
-                        .setRequest(state.request())
-                        .setSeen(vector(state.seen()));
-                state.item().ifPresent(item -> written.setItem(item(item)));
-                frame.setKeyState(written);
-            } else {
-                throw new IllegalArgumentException("a message of an unknown kind: " + message);
+                case MapMessage.TooFar _ -> frame.setTooFar(MapFrame.TooFar.getDefaultInstance());
+                case MapMessage.AskDifference ask -> {
+                    MapFrame.AskDifference.Builder written = MapFrame.AskDifference.newBuilder()
+                            .setFrom(ask.from())
+                            .setComparison(ask.comparison());
+                    for (long hash : ask.hashes()) {
+                        written.addHashes(hash);
+                    }
+                    frame.setAskDifference(written);
+                }
+                case MapMessage.Bucket bucket -> {
+                    MapFrame.Bucket.Builder written = MapFrame.Bucket.newBuilder()
+                            .setBucket(bucket.bucket())
+                            .setSeen(vector(bucket.seen()))
+                            .setComparison(bucket.comparison());
+                    bucket.items().forEach(item -> written.addItems(item(item)));
+                    frame.setBucket(written);
+                }
+                case MapMessage.AskKey ask -> {
+                    MapFrame.AskKey.Builder written =
+                            MapFrame.AskKey.newBuilder().setRequest(ask.request());
+                    ask.key().ifPresent(written::setKey);
+                    frame.setAskKey(written);
+                }
+                case MapMessage.KeyState state -> {
+                    MapFrame.KeyState.Builder written = MapFrame.KeyState.newBuilder()
+                            .setRequest(state.request())
+                            .setSeen(vector(state.seen()));
+                    state.item().ifPresent(item -> written.setItem(item(item)));
+                    frame.setKeyState(written);
+                }
             }
             return frame;
         }

@@ -103,18 +103,15 @@ final class MembershipChanger {
      * client may repeat its request.
      */
     private Verdict judge(MembershipChange change, Configuration current) {
-        if (change instanceof MembershipChange.AddLearner add) {
-            return addLearner(add, current);
-        } else if (change instanceof MembershipChange.Promote promote) {
-            return promote(promote.id(), current);
-        } else if (change instanceof MembershipChange.Demote demote) {
-            return current.isLearner(demote.id()) ? Verdict.of(current) : withoutVoter(demote.id(), current);
-        } else if (change instanceof MembershipChange.Remove remove) {
-            return remove(remove.id(), current);
-        } else if (change instanceof MembershipChange.Move move) {
-            return move(move, current);
-        }
-        return replace((MembershipChange.Replace) change, current);
+        return switch (change) {
+            case MembershipChange.AddLearner add -> addLearner(add, current);
+            case MembershipChange.Promote promote -> promote(promote.id(), current);
+            case MembershipChange.Demote demote ->
+                current.isLearner(demote.id()) ? Verdict.of(current) : withoutVoter(demote.id(), current);
+            case MembershipChange.Remove remove -> remove(remove.id(), current);
+            case MembershipChange.Move move -> move(move, current);
+            case MembershipChange.Replace replace -> replace(replace, current);
+        };
     }
 
     private static Verdict addLearner(MembershipChange.AddLearner add, Configuration current) {

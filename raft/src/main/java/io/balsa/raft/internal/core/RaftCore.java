@@ -295,63 +295,51 @@ public final class RaftCore {
 
     /** Takes one step: processes one event. */
     public void step(Input input) {
-        if (input instanceof Input.Tick tick) {
-            tick(tick);
-        } else if (input instanceof Input.Receive receive) {
-            receive(receive.message());
-        } else if (input instanceof Input.Propose propose) {
-            propose(propose);
-        } else if (input instanceof Input.ReadIndex readIndex) {
-            readIndex(readIndex.requestId());
-        } else if (input instanceof Input.LeaseRead leaseRead) {
-            leaseRead(leaseRead.requestId());
-        } else if (input instanceof Input.Persisted persisted) {
-            persisted(persisted.appendSequence());
-        } else if (input instanceof Input.Applied applied) {
-            server.log.applied(applied.index());
-        } else if (input instanceof Input.Unreachable unreachable) {
-            if (server.isLeader()) {
-                replication.unreachable(unreachable.peer());
-            } else {
-                election.unreachable(unreachable.peer());
+        switch (input) {
+            case Input.Tick tick -> tick(tick);
+            case Input.Receive receive -> receive(receive.message());
+            case Input.Propose propose -> propose(propose);
+            case Input.ReadIndex readIndex -> readIndex(readIndex.requestId());
+            case Input.LeaseRead leaseRead -> leaseRead(leaseRead.requestId());
+            case Input.Persisted persisted -> persisted(persisted.appendSequence());
+            case Input.Applied applied -> server.log.applied(applied.index());
+            case Input.Unreachable unreachable -> {
+                if (server.isLeader()) {
+                    replication.unreachable(unreachable.peer());
+                } else {
+                    election.unreachable(unreachable.peer());
+                }
             }
-        } else if (input instanceof Input.Suspended) {
-            if (server.isLeader()) {
-                replication.suspended();
+            case Input.Suspended _ -> {
+                if (server.isLeader()) {
+                    replication.suspended();
+                }
             }
-        } else if (input instanceof Input.ChangeMembership change) {
-            changeMembership(change);
-        } else if (input instanceof Input.MembersMoved moved) {
-            if (server.isLeader() && !transfer.isUnderWay()) {
-                membership.correctAddresses(moved.addresses());
+            case Input.ChangeMembership change -> changeMembership(change);
+            case Input.MembersMoved moved -> {
+                if (server.isLeader() && !transfer.isUnderWay()) {
+                    membership.correctAddresses(moved.addresses());
+                }
             }
-        } else if (input instanceof Input.TransferLeadership request) {
-            transferLeadership(request);
-        } else if (input instanceof Input.Bar bar) {
-            bar(bar.barred());
-        } else {
-            stepSnapshot(input);
-        }
-    }
-
-    private void stepSnapshot(Input input) {
-        if (input instanceof Input.SnapshotTaken taken) {
-            long below = server.isLeader()
-                    ? replication.mayCompactBelow(taken.compactBelow(), taken.isEarly(), minCatchUpIndex)
-                    : taken.compactBelow();
-            server.log.snapshotTaken(taken.metadata(), below);
-        } else if (input instanceof Input.SnapshotChunkStored stored) {
-            follower.stored(stored);
-        } else if (input instanceof Input.SnapshotReceived received) {
-            if (!server.isLeader()) { // A leader has all committed entries, and so everything in the snapshot.
-                follower.install(received.metadata());
+            case Input.TransferLeadership request -> transferLeadership(request);
+            case Input.Bar bar -> bar(bar.barred());
+            case Input.SnapshotTaken taken -> {
+                long below = server.isLeader()
+                        ? replication.mayCompactBelow(taken.compactBelow(), taken.isEarly(), minCatchUpIndex)
+                        : taken.compactBelow();
+                server.log.snapshotTaken(taken.metadata(), below);
             }
-        } else if (input instanceof Input.SnapshotSendEnded ended) {
-            if (server.isLeader()) {
-                replication.snapshotSendEnded(ended.peer());
+            case Input.SnapshotChunkStored stored -> follower.stored(stored);
+            case Input.SnapshotReceived received -> {
+                if (!server.isLeader()) { // A leader has all committed entries, and so everything in the snapshot.
+                    follower.install(received.metadata());
+                }
             }
-        } else {
-            throw new InvariantViolation("the core processes every type of input, unlike " + input);
+            case Input.SnapshotSendEnded ended -> {
+                if (server.isLeader()) {
+                    replication.snapshotSendEnded(ended.peer());
+                }
+            }
         }
     }
 
@@ -554,64 +542,63 @@ public final class RaftCore {
     }
 
     private void receiveOfThisTerm(Message message) {
-        if (message instanceof Message.AppendEntries request) {
-            receiveAppendEntries(request);
-        } else if (message instanceof Message.AppendEntriesAccepted response) {
-            if (server.isLeader()) {
-                replication.handle(response);
-                onProgress();
+        switch (message) {
+            case Message.AppendEntries request -> receiveAppendEntries(request);
+            case Message.AppendEntriesAccepted response -> {
+                if (server.isLeader()) {
+                    replication.handle(response);
+                    onProgress();
+                }
             }
-        } else if (message instanceof Message.AppendEntriesRejected response) {
-            if (server.isLeader()) {
-                replication.handle(response);
-                onProgress();
+            case Message.AppendEntriesRejected response -> {
+                if (server.isLeader()) {
+                    replication.handle(response);
+                    onProgress();
+                }
             }
-        } else if (message instanceof Message.RequestVote request) {
-            election.answer(request);
-        } else if (message instanceof Message.RequestVoteResponse response) {
-            if (election.awaitsVotes()) {
-                election.count(response);
-                onVotesCounted();
+            case Message.RequestVote request -> election.answer(request);
+            case Message.RequestVoteResponse response -> {
+                if (election.awaitsVotes()) {
+                    election.count(response);
+                    onVotesCounted();
+                }
             }
-        } else if (message instanceof Message.PreVote preVote) {
-            election.answer(preVote);
-        } else if (message instanceof Message.PreVoteResponse response) {
-            if (server.role() == Role.PRE_CANDIDATE && !response.granted()) {
-                election.count(response);
+            case Message.PreVote preVote -> election.answer(preVote);
+            case Message.PreVoteResponse response -> {
+                if (server.role() == Role.PRE_CANDIDATE && !response.granted()) {
+                    election.count(response);
+                }
             }
-        } else {
-            receiveExtension(message);
-        }
-    }
-
-    /** Processes the messages that figure 2 of the paper does not have. */
-    private void receiveExtension(Message message) {
-        if (message instanceof Message.InstallSnapshot request) {
-            hearLeader(request.from());
-            follower.handle(request);
-        } else if (message instanceof Message.InstallSnapshotResponse response) {
-            if (server.isLeader()) {
-                replication.handle(response);
-                onProgress();
+            // Figure 2 of the paper does not have the following messages.
+            case Message.InstallSnapshot request -> {
+                hearLeader(request.from());
+                follower.handle(request);
             }
-        } else if (message instanceof Message.TimeoutNow request) {
-            if (server.role() == Role.FOLLOWER
-                    && election.mayCampaign()
-                    && server.leader().equals(Optional.of(request.from()))) {
-                followerReads.refuseAll();
-                election.startElection(true);
-                onVotesCounted();
+            case Message.InstallSnapshotResponse response -> {
+                if (server.isLeader()) {
+                    replication.handle(response);
+                    onProgress();
+                }
             }
-        } else if (message instanceof Message.ReadIndexRequest request) {
-            if (server.isLeader()) {
-                reads.add(request, replication);
+            case Message.TimeoutNow request -> {
+                if (server.role() == Role.FOLLOWER
+                        && election.mayCampaign()
+                        && server.leader().equals(Optional.of(request.from()))) {
+                    followerReads.refuseAll();
+                    election.startElection(true);
+                    onVotesCounted();
+                }
             }
-        } else if (message instanceof Message.ReadIndexResponse response) {
-            if (server.role() == Role.FOLLOWER) {
-                followerReads.handle(response);
+            case Message.ReadIndexRequest request -> {
+                if (server.isLeader()) {
+                    reads.add(request, replication);
+                }
             }
-        } else {
-            throw new InvariantViolation("the core processes every type of message, unlike " + message);
+            case Message.ReadIndexResponse response -> {
+                if (server.role() == Role.FOLLOWER) {
+                    followerReads.handle(response);
+                }
+            }
         }
     }
 

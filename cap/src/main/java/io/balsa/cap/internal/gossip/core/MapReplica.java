@@ -386,35 +386,37 @@ public final class MapReplica {
         }
         Replica run = self();
         backlog.heard(from, message);
-        if (message instanceof Digest digest) {
-            peer.seen = digest.seen();
-            peer.isHeard = true;
-            peer.hash = digest.hash();
-            clock.heard(from, digest.wallMillis());
-            content.leaveFuture();
-            content.follow(digest.time());
-            content.followLaterRun(latestRun(digest.seen(), self().node()));
-            if (digest.purpose() != Purpose.CONFIRM) {
-                answer(from, peer, digest);
+        switch (message) {
+            case Digest digest -> {
+                peer.seen = digest.seen();
+                peer.isHeard = true;
+                peer.hash = digest.hash();
+                clock.heard(from, digest.wallMillis());
+                content.leaveFuture();
+                content.follow(digest.time());
+                content.followLaterRun(latestRun(digest.seen(), self().node()));
+                if (digest.purpose() != Purpose.CONFIRM) {
+                    answer(from, peer, digest);
+                }
             }
-        } else if (message instanceof Updates updates) {
-            if (mergeAll(updates.items())) {
-                content.advance(updates.after(), updates.upTo());
-            } else {
-                backlog.leftOut(from, updates.upTo());
+            case Updates updates -> {
+                if (mergeAll(updates.items())) {
+                    content.advance(updates.after(), updates.upTo());
+                } else {
+                    backlog.leftOut(from, updates.upTo());
+                }
+                peer.awaitsConfirmation = true;
             }
-            peer.awaitsConfirmation = true;
-        } else if (message instanceof TooFar) {
-            comparisons.catchUp(from, nowMillis);
-        } else if (message instanceof AskDifference ask) {
-            send(from, difference(ask));
-        } else if (message instanceof Bucket bucket) {
-            compare(from, bucket);
-        } else if (message instanceof AskKey ask) {
-            send(from, new KeyState(ask.request(), seen(), ask.key().flatMap(keys::item)));
-        } else if (message instanceof KeyState state
-                && state.item().map(keys::hasCapacityFor).orElse(true)) {
-            learn(from, state);
+            case TooFar _ -> comparisons.catchUp(from, nowMillis);
+            case AskDifference ask -> send(from, difference(ask));
+            case Bucket bucket -> compare(from, bucket);
+            case AskKey ask ->
+                send(from, new KeyState(ask.request(), seen(), ask.key().flatMap(keys::item)));
+            case KeyState state -> {
+                if (state.item().map(keys::hasCapacityFor).orElse(true)) {
+                    learn(from, state);
+                }
+            }
         }
         if (!run.equals(self())) {
             // The writes have new numbers, and callers may be waiting for them.

@@ -9,6 +9,9 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>That error may come wrapped: a lambda that is first evaluated while the heap is full throws it as the cause of an {@link InternalError}. So
  * catch both around code with lambdas, and use {@link #caused} instead of {@code instanceof}.
+ *
+ * <p>A {@code switch} over types generates a class when it first runs. If that meets a full heap, the switch may fail
+ * from then on. So code that must outlast a full heap runs each such switch once at its start, or has none.
  */
 public final class FullHeap {
     private static final int MAX_RUNS = 8;

@@ -458,29 +458,30 @@ public final class Applier implements Task {
             }
             queue.remove();
             work++;
-            if (next instanceof Committed committed) {
-                unapplied = committed.entries();
-                applySome();
-                applied = true;
-            } else if (next instanceof Restore restore) {
-                state.restore(restore.snapshot());
-                restoring.decrementAndGet();
-                applied = true;
-            } else if (next instanceof Validate validate) {
-                activities.run(Part.RESTORE, true, validate.action());
-                restoring.decrementAndGet();
-            } else if (next instanceof Run run) {
-                run.action().run();
-            } else if (next instanceof TakeSnapshot) {
-                snapshots.request();
-            } else if (next instanceof LeadershipEnded ended) {
-                proposals.leadershipEndedBefore(ended.beforeTerm());
-            } else if (next instanceof Serve serve) {
-                serving.decrementAndGet();
-                work += Request.countAll(serve.reads()) - 1;
-                reads.serveOrWait(serve.atIndex(), serve.reads());
-            } else if (next instanceof Forget forget) {
-                reads.forget(forget.read());
+            switch (next) {
+                case Committed committed -> {
+                    unapplied = committed.entries();
+                    applySome();
+                    applied = true;
+                }
+                case Restore restore -> {
+                    state.restore(restore.snapshot());
+                    restoring.decrementAndGet();
+                    applied = true;
+                }
+                case Validate validate -> {
+                    activities.run(Part.RESTORE, true, validate.action());
+                    restoring.decrementAndGet();
+                }
+                case Run run -> run.action().run();
+                case TakeSnapshot _ -> snapshots.request();
+                case LeadershipEnded ended -> proposals.leadershipEndedBefore(ended.beforeTerm());
+                case Serve serve -> {
+                    serving.decrementAndGet();
+                    work += Request.countAll(serve.reads()) - 1;
+                    reads.serveOrWait(serve.atIndex(), serve.reads());
+                }
+                case Forget forget -> reads.forget(forget.read());
             }
         }
         work += reads.serveBacklog();

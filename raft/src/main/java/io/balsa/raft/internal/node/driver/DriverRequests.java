@@ -203,19 +203,26 @@ final class DriverRequests {
         }
         Succession.Verdict verdict =
                 health.judge(request.request(), administration.appliedIndex, now - administration.sinceNanos);
-        if (verdict instanceof Succession.Reject reject) {
-            request.answer(new ClientResponse.Refused(true, reject.reason()));
-        } else if (verdict instanceof Succession.Proceed proceed && request.handOver()) {
-            proposals.propose(now);
-            if (proceed.request() instanceof ClientRequest.TransferLeadership) {
-                // In a rolling restart the successor has just started, and does not know the age of the last entry.
-                ownEntries.recordTime();
+        switch (verdict) {
+            case Succession.Wait _ -> {
+                return false;
             }
-            long requestId = ++lastRequestId.value;
-            handedOver.put(requestId, request);
-            core.step(AdminRequest.input(proceed.request(), requestId));
+            case Succession.Reject reject -> request.answer(new ClientResponse.Refused(true, reject.reason()));
+            case Succession.Proceed proceed -> {
+                if (request.handOver()) {
+                    proposals.propose(now);
+                    if (proceed.request() instanceof ClientRequest.TransferLeadership) {
+                        // In a rolling restart the successor has just started, and does not know the age of the last
+                        // entry.
+                        ownEntries.recordTime();
+                    }
+                    long requestId = ++lastRequestId.value;
+                    handedOver.put(requestId, request);
+                    core.step(AdminRequest.input(proceed.request(), requestId));
+                }
+            }
         }
-        return !(verdict instanceof Succession.Wait);
+        return true;
     }
 
     /** Notes the proposals that the core has appended, and answers the requests that it has refused or ended. */

@@ -465,20 +465,25 @@ public final class RaftDriver implements Task {
             if (core.role() == Role.LEADER && health.isDiskStalled()) {
                 // Without answers it steps down. It learns of its successor then.
                 droppedMessages.incrementAndGet();
-            } else if (event instanceof PeerEvent.Arrived arrived) {
-                stepSparingTheDisk(arrived.message());
-                if (quiescence != null) {
-                    quiescence.stepped(arrived.message());
+                continue;
+            }
+            switch (event) {
+                case PeerEvent.Arrived arrived -> {
+                    stepSparingTheDisk(arrived.message());
+                    if (quiescence != null) {
+                        quiescence.stepped(arrived.message());
+                    }
                 }
-            } else if (event instanceof PeerEvent.Unreachable unreachable) {
-                core.step(new Input.Unreachable(unreachable.peer()));
-                health.unreachable(unreachable.peer());
-            } else if (event instanceof PeerEvent.SignOfLife sign) {
-                core.signOfLife(sign.peer());
-            } else if (event instanceof PeerEvent.Reported reported) {
-                health.received(reported.peer(), reported.report());
-                // An idle group may fall asleep right after this report.
-                progressNanos = time.tickedNanos() - PROGRESS_NANOS;
+                case PeerEvent.Unreachable unreachable -> {
+                    core.step(new Input.Unreachable(unreachable.peer()));
+                    health.unreachable(unreachable.peer());
+                }
+                case PeerEvent.SignOfLife sign -> core.signOfLife(sign.peer());
+                case PeerEvent.Reported reported -> {
+                    health.received(reported.peer(), reported.report());
+                    // An idle group may fall asleep right after this report.
+                    progressNanos = time.tickedNanos() - PROGRESS_NANOS;
+                }
             }
         }
         return work;

@@ -171,14 +171,16 @@ public final class LogWriter implements Task {
         long compactBelow = 0;
         int work = 0;
         while (next != null) {
-            if (next instanceof Write write) {
-                batch.add(write.append());
-                work += write.append().entries().size();
-            } else if (next instanceof Reset reset) {
-                batch.appendRun();
-                log.reset(reset.firstIndex());
-            } else if (next instanceof Compact compact) {
-                compactBelow = Math.max(compactBelow, compact.belowIndex());
+            switch (next) {
+                case Write write -> {
+                    batch.add(write.append());
+                    work += write.append().entries().size();
+                }
+                case Reset reset -> {
+                    batch.appendRun();
+                    log.reset(reset.firstIndex());
+                }
+                case Compact compact -> compactBelow = Math.max(compactBelow, compact.belowIndex());
             }
             work++;
             // The limit makes the writer sync even if entries arrive as fast as it writes them.

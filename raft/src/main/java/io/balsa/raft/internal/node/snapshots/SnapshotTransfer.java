@@ -282,42 +282,48 @@ public final class SnapshotTransfer implements Task {
     }
 
     private void take(Work work) {
-        if (work instanceof Send send) {
-            if (slot == null) {
-                begin(send.send());
-            } else {
-                drop(send.send().peer());
-                queued.put(send.send().peer(), send.send());
-                slot.noteActivity(clock.nanoTime());
-            }
-        } else if (work instanceof End end) {
-            if (senders.containsKey(end.peer())) {
-                checkpoints.ifPresent(requests -> requests.acceptedBy(end.peer()));
-            }
-            end(end.peer());
-        } else if (work instanceof EndAll all) {
-            queued.values().removeIf(send -> send.term() < all.belowTerm());
-            checkpoints.ifPresent(requests -> requests.cancel(send -> send.term() < all.belowTerm()));
-            senders.values().stream()
-                    .filter(sender -> sender.send().term() < all.belowTerm())
-                    .map(sender -> sender.send().peer())
-                    .toList()
-                    .forEach(this::end);
-        } else if (work instanceof Part part) {
-            waiting.decrementAndGet();
-            waitingBytes.addAndGet(-part.part().data().length);
-            if (received == null) {
-                receiver.take(part.part()).ifPresent(this::report);
-            }
-        } else if (work instanceof Answered answered) {
-            waiting.decrementAndGet();
-            SnapshotSender sender = senders.get(answered.response().from());
-            if (sender != null && answered.response().nextOffset() >= SnapshotReceiver.REJECTED_WITHOUT_BLAME) {
-                onRejected(sender, answered.response());
-            } else if (sender != null) {
-                sender.onResponse(answered.response(), clock.nanoTime());
-                if (slot != null) {
+        switch (work) {
+            case Send send -> {
+                if (slot == null) {
+                    begin(send.send());
+                } else {
+                    drop(send.send().peer());
+                    queued.put(send.send().peer(), send.send());
                     slot.noteActivity(clock.nanoTime());
+                }
+            }
+            case End end -> {
+                if (senders.containsKey(end.peer())) {
+                    checkpoints.ifPresent(requests -> requests.acceptedBy(end.peer()));
+                }
+                end(end.peer());
+            }
+            case EndAll all -> {
+                queued.values().removeIf(send -> send.term() < all.belowTerm());
+                checkpoints.ifPresent(requests -> requests.cancel(send -> send.term() < all.belowTerm()));
+                senders.values().stream()
+                        .filter(sender -> sender.send().term() < all.belowTerm())
+                        .map(sender -> sender.send().peer())
+                        .toList()
+                        .forEach(this::end);
+            }
+            case Part part -> {
+                waiting.decrementAndGet();
+                waitingBytes.addAndGet(-part.part().data().length);
+                if (received == null) {
+                    receiver.take(part.part()).ifPresent(this::report);
+                }
+            }
+            case Answered answered -> {
+                waiting.decrementAndGet();
+                SnapshotSender sender = senders.get(answered.response().from());
+                if (sender != null && answered.response().nextOffset() >= SnapshotReceiver.REJECTED_WITHOUT_BLAME) {
+                    onRejected(sender, answered.response());
+                } else if (sender != null) {
+                    sender.onResponse(answered.response(), clock.nanoTime());
+                    if (slot != null) {
+                        slot.noteActivity(clock.nanoTime());
+                    }
                 }
             }
         }

@@ -72,18 +72,14 @@ sealed interface GroupRecord {
 
     // The codes are part of the format.
     private static byte code(GroupRecord record) {
-        if (record instanceof Facts) {
-            return 1;
-        } else if (record instanceof Append) {
-            return 7;
-        } else if (record instanceof Reset) {
-            return 3;
-        } else if (record instanceof Begin) {
-            return 4;
-        } else if (record instanceof Copy) {
-            return 5;
-        }
-        return 6;
+        return switch (record) {
+            case Facts _ -> 1;
+            case Append _ -> 7;
+            case Reset _ -> 3;
+            case Begin _ -> 4;
+            case Copy _ -> 5;
+            case Remove _ -> 6;
+        };
     }
 
     /** The bytes of a record. */
@@ -93,34 +89,35 @@ sealed interface GroupRecord {
                 .put(VERSION)
                 .put(code(record))
                 .putInt(record.number());
-        if (record instanceof Append append) {
-            encode(append.entries(), target);
-        } else if (record instanceof Facts facts) {
-            target.putInt(facts.replaced())
-                    .putLong(facts.firstIndex())
-                    .putLong(facts.lastIndex())
-                    .put(HexFormat.of().parseHex(facts.storeId()))
-                    .putShort((short) name.length)
-                    .put(name);
-        } else if (record instanceof Reset reset) {
-            target.putLong(reset.firstIndex());
-        } else if (record instanceof Begin begin) {
-            target.putLong(begin.firstIndex());
+        switch (record) {
+            case Append append -> encode(append.entries(), target);
+            case Facts facts ->
+                target.putInt(facts.replaced())
+                        .putLong(facts.firstIndex())
+                        .putLong(facts.lastIndex())
+                        .put(HexFormat.of().parseHex(facts.storeId()))
+                        .putShort((short) name.length)
+                        .put(name);
+            case Reset reset -> target.putLong(reset.firstIndex());
+            case Begin begin -> target.putLong(begin.firstIndex());
+            case Copy _, Remove _ -> {}
         }
         return target.array();
     }
 
     private static int lengthOf(GroupRecord record, byte[] name) {
-        if (record instanceof Append append) {
-            int length = APPEND_HEADER_BYTES;
-            for (LogEntry entry : append.entries()) {
-                length += EntryBytes.lengthOf(entry);
+        return switch (record) {
+            case Append append -> {
+                int length = APPEND_HEADER_BYTES;
+                for (LogEntry entry : append.entries()) {
+                    length += EntryBytes.lengthOf(entry);
+                }
+                yield length;
             }
-            return length;
-        } else if (record instanceof Facts) {
-            return FACTS_BYTES + name.length;
-        }
-        return record instanceof Reset || record instanceof Begin ? HEADER_BYTES + 8 : HEADER_BYTES;
+            case Facts _ -> FACTS_BYTES + name.length;
+            case Reset _, Begin _ -> HEADER_BYTES + 8;
+            case Copy _, Remove _ -> HEADER_BYTES;
+        };
     }
 
     private static void encode(List<LogEntry> entries, ByteBuffer target) {

@@ -11,33 +11,29 @@ public final class Describe {
 
     public static String message(Message message) {
         String text = message.getClass().getSimpleName() + " t" + message.term();
-        if (message instanceof Message.AppendEntries append) {
-            return text + " after " + append.prevLogIndex() + "/" + append.prevLogTerm() + " "
-                    + entries(append.entries()) + " commit " + append.leaderCommit() + " round " + append.round();
-        } else if (message instanceof Message.AppendEntriesAccepted accepted) {
-            return text + " match " + accepted.matchIndex() + " round " + accepted.round();
-        } else if (message instanceof Message.AppendEntriesRejected rejected) {
-            return text + " after " + rejected.prevLogIndex() + ", at most " + rejected.conflictIndex() + "/"
-                    + rejected.conflictTerm();
-        } else if (message instanceof Message.RequestVote vote) {
-            return text + " last " + vote.lastLogIndex() + "/" + vote.lastLogTerm();
-        } else if (message instanceof Message.PreVote vote) {
-            return text + " last " + vote.lastLogIndex() + "/" + vote.lastLogTerm();
-        } else if (message instanceof Message.RequestVoteResponse response) {
-            return text + (response.granted() ? " granted" : " refused");
-        } else if (message instanceof Message.PreVoteResponse response) {
-            return text + (response.granted() ? " granted" : " refused");
-        } else if (message instanceof Message.InstallSnapshot install) {
-            return text + " index " + install.snapshot().metadata().index() + ", " + install.data().length
-                    + " bytes at " + install.offset();
-        } else if (message instanceof Message.InstallSnapshotResponse response) {
-            return text + " index " + response.snapshotIndex() + ", continues at " + response.nextOffset();
-        } else if (message instanceof Message.ReadIndexRequest request) {
-            return text + " question " + request.requestId();
-        } else if (message instanceof Message.ReadIndexResponse response) {
-            return text + " question " + response.requestId() + " index " + response.index();
-        }
-        return text;
+        return switch (message) {
+            case Message.AppendEntries append ->
+                text + " after " + append.prevLogIndex() + "/" + append.prevLogTerm() + " " + entries(append.entries())
+                        + " commit " + append.leaderCommit() + " round " + append.round();
+            case Message.AppendEntriesAccepted accepted ->
+                text + " match " + accepted.matchIndex() + " round " + accepted.round();
+            case Message.AppendEntriesRejected rejected ->
+                text + " after " + rejected.prevLogIndex() + ", at most " + rejected.conflictIndex() + "/"
+                        + rejected.conflictTerm();
+            case Message.RequestVote vote -> text + " last " + vote.lastLogIndex() + "/" + vote.lastLogTerm();
+            case Message.PreVote vote -> text + " last " + vote.lastLogIndex() + "/" + vote.lastLogTerm();
+            case Message.RequestVoteResponse response -> text + (response.granted() ? " granted" : " refused");
+            case Message.PreVoteResponse response -> text + (response.granted() ? " granted" : " refused");
+            case Message.InstallSnapshot install ->
+                text + " index " + install.snapshot().metadata().index() + ", " + install.data().length + " bytes at "
+                        + install.offset();
+            case Message.InstallSnapshotResponse response ->
+                text + " index " + response.snapshotIndex() + ", continues at " + response.nextOffset();
+            case Message.ReadIndexRequest request -> text + " question " + request.requestId();
+            case Message.ReadIndexResponse response ->
+                text + " question " + response.requestId() + " index " + response.index();
+            case Message.TimeoutNow _ -> text;
+        };
     }
 
     public static String hardState(HardState state) {

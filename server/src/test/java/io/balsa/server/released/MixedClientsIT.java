@@ -171,6 +171,28 @@ class MixedClientsIT {
         released.runSource(directory, BULK_LOAD, address).succeeded();
     }
 
+    /** A new client reads the reason from an old server's text, and an old client still finds it in a new one's. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientRecognizesTheRejectionsOfTheOtherVersion(boolean isServerOld) throws Exception {
+        ReleasedServer released = ReleasedServer.last();
+        Path source = MixedProgram.source("Rejections");
+        try (JarCluster single = JarCluster.of(Files.createDirectory(directory.resolve("single")), 1)) {
+            single.addConfiguration("cap: {availability: {rate_limit: {requests_per_second: 5, burst_size: 5}}}\n");
+            if (isServerOld) {
+                single.downgrade("n1", released);
+            }
+            single.startAll();
+            String address = single.address(single.awaitLeader());
+
+            if (isServerOld) {
+                ReleasedProgram.compile(source, directory).run(address);
+            } else {
+                released.runSource(directory, source, address).succeeded();
+            }
+        }
+    }
+
     private String runReleased(ReleasedServer released, String address, String... command) {
         List<String> arguments = new ArrayList<>(List.of(command));
         int afterName = command[0].equals("txn") || command[0].equals("health") ? 1 : 2;

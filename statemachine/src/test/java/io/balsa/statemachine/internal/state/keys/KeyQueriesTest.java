@@ -126,6 +126,7 @@ class KeyQueriesTest {
                 .isEqualTo(Error.newBuilder()
                         .setCode(Error.Code.INVALID)
                         .setMessage("an empty query")
+                        .setReason(Error.Reason.UNKNOWN_QUERY)
                         .build());
     }
 

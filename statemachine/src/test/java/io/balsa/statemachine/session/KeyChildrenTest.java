@@ -3,21 +3,23 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.internal.proto.Query;
 import io.balsa.statemachine.internal.state.StateLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists of one level, from this version's server, and from an older one that ignores the delimiter. */
+/** Lists of one level of keys and folders. */
 class KeyChildrenTest {
     private static final String HIGHEST = Character.toString(Character.MAX_CODE_POINT);
 
@@ -27,12 +29,12 @@ class KeyChildrenTest {
     private final KeyValues writer = CLIENTS.connect().keyValues();
     private ObservedServer server;
 
-    private KeyValues reader(boolean isServerOlder) {
-        server = new ObservedServer(CLIENTS.connection(), query -> {
-            if (isServerOlder && query.hasListKeys()) {
-                query.getListKeysBuilder().clearDelimiter();
-            }
-        });
+    private KeyValues reader() {
+        return reader(_ -> {});
+    }
+
+    private KeyValues reader(Consumer<Query.Builder> change) {
+        server = new ObservedServer(CLIENTS.connection(), change);
         return CLIENTS.withoutSession(CLIENTS.through(server), SessionOptions.defaults())
                 .keyValues();
     }
@@ -61,20 +63,16 @@ class KeyChildrenTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 1", "false, 2", "false, 3", "false, 100", "true, 1", "true, 2", "true, 3", "true, 100"})
-    void pagesHaveEachKeyAndFolderOnceWithoutReadingTheFolders(boolean isServerOlder, int limit) {
+    @ValueSource(ints = {1, 2, 3, 100})
+    void pagesHaveEachKeyAndFolderOnceWithoutReadingTheFolders(int limit) {
         String longest = "a/" + "x".repeat((int) StateLimit.KEY_BYTES.value() - 3) + "/";
         put(Stream.of("a", "a/", "a//x", "a/b", "a/b.c", "a/b0", "a/b/" + HIGHEST, longest, "a/é/x", "a/é/y", "b"));
         put(IntStream.range(0, 200).mapToObj(i -> "a/b/" + i));
-        KeyValues values = reader(isServerOlder);
+        KeyValues values = reader();
 
         assertThat(inPages(values, "a/", "/", limit))
                 .containsExactly("a/", "a//", "a/b", "a/b.c", "a/b/", "a/b0", longest, "a/é/");
-        if (isServerOlder) {
-            assertThat(keysSent()).isLessThan(limit + 20);
-        } else {
-            assertThat(keysSent()).isEqualTo(8);
-        }
+        assertThat(keysSent()).isEqualTo(8);
 
         KeyChildren all = values.listChildren(KeyRange.of("a/").withValues(), "/");
         assertThat(all.keys()).extracting(KeyInfo::key).containsExactly("a/", "a/b", "a/b.c", "a/b0");
@@ -107,18 +105,25 @@ class KeyChildrenTest {
                 .distinct()
                 .toList();
 
-        for (boolean isServerOlder : List.of(false, true)) {
-            assertThat(inPages(reader(isServerOlder), prefix, delimiter, 3)).isEqualTo(expected);
-        }
+        assertThat(inPages(reader(), prefix, delimiter, 3)).isEqualTo(expected);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void laterPagesShowTheRevisionOfTheFirst(boolean isServerOlder) {
-        String prefix = "revision-" + isServerOlder + "/";
+    @Test
+    void aServerThatIgnoresTheDelimiterFailsTheList() {
+        put(Stream.of("older/a/1", "older/a/2"));
+        KeyValues values = reader(query -> query.getListKeysBuilder().clearDelimiter());
+
+        assertThatThrownBy(() -> values.listChildren(KeyRange.of("older/"), "/"))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("the server has an older version than this client");
+    }
+
+    @Test
+    void laterPagesShowTheRevisionOfTheFirst() {
+        String prefix = "revision/";
         put(Stream.of("a/1", "b/1", "c/1", "d").map(prefix::concat));
         writer.delete(prefix + "c/1");
-        KeyValues values = reader(isServerOlder);
+        KeyValues values = reader();
         KeyRange range = KeyRange.of(prefix);
         KeyChildren first = values.pageChildren(range.first(1), "/");
 
@@ -133,7 +138,7 @@ class KeyChildrenTest {
     @Test
     void aLongListTakesOneRequestPerPageAtOneRevision() throws Exception {
         put(IntStream.range(0, 2_200).mapToObj(i -> "long/" + i / 2 + "/" + i));
-        KeyValues values = reader(false);
+        KeyValues values = reader();
 
         KeyChildren all = TestClients.done(
                 values.listChildrenAsync(KeyRange.of("long/").withValues(), "/", ReadConsistency.LOCAL));
@@ -150,13 +155,12 @@ class KeyChildrenTest {
         assertThat(most.more()).isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aPageEndsAtTheSizeOfAResponse(boolean isServerOlder) {
+    @Test
+    void aPageEndsAtTheSizeOfAResponse() {
         for (int i = 0; i < 5; i++) {
             writer.put("large:" + i, new byte[1_000_000]);
         }
-        KeyValues values = reader(isServerOlder);
+        KeyValues values = reader();
         KeyRange range = KeyRange.of("large:").withValues();
 
         KeyChildren page = values.pageChildren(range, ":");

@@ -27,8 +27,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of several keys over the network. */
 class KeyRangeWatchTest {
@@ -81,18 +79,13 @@ class KeyRangeWatchTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aWatchOfKeysOnlyGetsEverythingButTheValues(boolean isServerOlder) throws InterruptedException {
-        ObservedServer server = new ObservedServer(CLIENTS.connection(), query -> {
-            if (isServerOlder && query.hasWatchKeys()) {
-                query.getWatchKeysBuilder().clearKeysOnly();
-            }
-        });
+    @Test
+    void aWatchOfKeysOnlyGetsEverythingButTheValues() throws InterruptedException {
+        ObservedServer server = new ObservedServer(CLIENTS.connection(), _ -> {});
         KeyValues observed = CLIENTS.withoutSession(CLIENTS.through(server), SessionOptions.defaults())
                 .keyValues();
         KeyValues values = client.keyValues();
-        String key = "names-" + isServerOlder;
+        String key = "names";
         String large = "x".repeat(10_000);
         long created = values.put(key, large);
         BlockingQueue<KeyChanges> names = new LinkedBlockingQueue<>();
@@ -115,7 +108,7 @@ class KeyRangeWatchTest {
         }
         assertThat(server.responses.stream().anyMatch(response -> response.getSerializedSize() > large.length()))
                 .as("a value was sent")
-                .isEqualTo(isServerOlder);
+                .isFalse();
     }
 
     @Test

@@ -74,21 +74,11 @@ public final class CapStateText {
                     Boolean.parseBoolean(lines.get("partitioned")),
                     Boolean.parseBoolean(lines.get("degraded")),
                     Integer.parseInt(lines.getOrDefault("min_available_nodes", "1")),
-                    cause(lines),
+                    CapCause.valueOf(lines.getOrDefault("cause", "")),
                     nowMillis - Long.parseLong(lines.getOrDefault("age_millis", "0"))));
         } catch (IllegalArgumentException unreadable) {
             return Optional.empty();
         }
-    }
-
-    /** Nodes of the last release write two of the causes as lines of their own. */
-    private static CapCause cause(Map<String, String> lines) {
-        if (Boolean.parseBoolean(lines.get("joined"))) {
-            return CapCause.JOINED;
-        }
-        return Boolean.parseBoolean(lines.get("by_command"))
-                ? CapCause.COMMAND
-                : CapCause.valueOf(lines.getOrDefault("cause", ""));
     }
 
     private static Map<NodeId, PeerState> peers(String text) {

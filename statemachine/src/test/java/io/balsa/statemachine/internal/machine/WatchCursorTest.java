@@ -221,8 +221,7 @@ class WatchCursorTest {
     void anEntryThatIsLargerThanTheHistoryOfKeysComesInChunksWhileOthersWrite() {
         List<String> keys = IntStream.range(100, 200).mapToObj(i -> "k/" + i).toList();
         keys.forEach(key -> session.puts(key, "x".repeat(100)));
-        WatchKeys.Builder watch =
-                keys("k/").getWatchKeysBuilder().setWithPrevious(true).setInChunks(true);
+        WatchKeys.Builder watch = keys("k/").getWatchKeysBuilder().setWithPrevious(true);
         CompletableFuture<byte[]> reply = replica.watchesKeys(watch);
 
         session.deletesAll("k/", 1_000);
@@ -251,10 +250,7 @@ class WatchCursorTest {
         TestSession mortal = replica.open("mortal");
         List<String> ids = IntStream.range(100, 200).mapToObj(i -> "i" + i).toList();
         ids.forEach(id -> mortal.registers("shop", id, "10.0.0.1"));
-        WatchServices.Builder watch = WatchServices.newBuilder()
-                .setName("shop")
-                .setAfterIndex(replica.lastIndex())
-                .setInChunks(true);
+        WatchServices.Builder watch = WatchServices.newBuilder().setName("shop").setAfterIndex(replica.lastIndex());
         CompletableFuture<byte[]> reply =
                 replica.read(TestReplica.query().setWatchServices(watch).build());
 

@@ -10,7 +10,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -20,7 +19,7 @@ import java.util.zip.InflaterInputStream;
  *
  * @param lastIndex the end of the sender's log, if it leads the group during a move
  * @param learners how much of that log each learner has
- * @param roster the digest of the sender's roster. It comes last, where earlier versions send and read nothing
+ * @param roster the digest of the sender's roster
  */
 record CatalogMessage(
         String group,
@@ -28,7 +27,7 @@ record CatalogMessage(
         CatalogEntry entry,
         long lastIndex,
         Map<NodeId, Long> learners,
-        OptionalLong roster) {
+        long roster) {
     private static final int MAX_ENTRY_BYTES = 2 << 20;
     private static final int BUFFER_BYTES = 512;
 
@@ -46,16 +45,14 @@ record CatalogMessage(
                 output.writeLong(learner.getValue());
             }
             output.write(entry.encode());
-            if (roster.isPresent()) {
-                output.writeLong(roster.getAsLong());
-            }
+            output.writeLong(roster);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
     }
 
-    /** @throws IllegalArgumentException if the bytes are malformed, or of a later version */
+    /** @throws IllegalArgumentException if the bytes are malformed, or of an unsupported version */
     static CatalogMessage decode(byte[] bytes) {
         try (DataInputStream input = new DataInputStream(
                 new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)), BUFFER_BYTES))) {
@@ -69,8 +66,11 @@ record CatalogMessage(
             }
             DataInputStream rest = new DataInputStream(new ByteArrayInputStream(input.readNBytes(MAX_ENTRY_BYTES)));
             CatalogEntry entry = CatalogEntry.read(rest);
-            OptionalLong roster = rest.available() == 0 ? OptionalLong.empty() : OptionalLong.of(rest.readLong());
-            return new CatalogMessage(group, wantsResponse, entry, lastIndex, learners, roster);
+            if (rest.available() == 0) {
+                throw new IllegalArgumentException(
+                        "its host runs a version of Balsa that is too old; upgrade that host");
+            }
+            return new CatalogMessage(group, wantsResponse, entry, lastIndex, learners, rest.readLong());
         } catch (IOException e) {
             throw new IllegalArgumentException("it is malformed: " + e, e);
         }

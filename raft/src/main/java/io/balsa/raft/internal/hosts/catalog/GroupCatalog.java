@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -693,13 +692,7 @@ public final class GroupCatalog {
     }
 
     private byte[] message(Name name, boolean wantsResponse, Map<NodeId, Long> learners) {
-        return new CatalogMessage(
-                        name.group,
-                        wantsResponse,
-                        name.saved,
-                        name.lastIndex,
-                        learners,
-                        OptionalLong.of(hosts.digest()))
+        return new CatalogMessage(name.group, wantsResponse, name.saved, name.lastIndex, learners, hosts.digest())
                 .encode();
     }
 

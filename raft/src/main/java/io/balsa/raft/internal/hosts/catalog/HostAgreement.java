@@ -6,7 +6,6 @@ import io.balsa.raft.core.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -138,12 +137,9 @@ final class HostAgreement {
                 .toList();
     }
 
-    /** Whether a catalog message with this digest counts. Earlier versions send none, and go by their lists. */
-    boolean accepts(OptionalLong theirs) {
-        if (theirs.isEmpty() && roster.views().isEmpty()) {
-            change(roster.joint());
-        }
-        return theirs.orElse(digest) == digest && !isRejected();
+    /** Whether a catalog message with this digest counts. */
+    boolean accepts(long theirs) {
+        return theirs == digest && !isRejected();
     }
 
     /** Takes the step that is due, and reports to all peers. */

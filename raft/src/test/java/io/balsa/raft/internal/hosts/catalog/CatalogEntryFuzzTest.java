@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 
 class CatalogEntryFuzzTest {
@@ -37,9 +40,21 @@ class CatalogEntryFuzzTest {
 
     @Test
     void aCorruptMessageIsReadOrRejected() {
-        CatalogMessage message = new CatalogMessage("a", true, ENTRY, 7, Map.of(N1, 5L), OptionalLong.of(9));
+        CatalogMessage message = new CatalogMessage("a", true, ENTRY, 7, Map.of(N1, 5L), 9);
         assertThat(CatalogMessage.decode(message.encode())).isEqualTo(message);
         fuzz(message.encode(), CatalogMessage::decode);
+    }
+
+    @Test
+    void aMessageWithoutARosterNamesItsHostAsTooOld() throws IOException {
+        byte[] encoded = new CatalogMessage("a", true, ENTRY, 7, Map.of(), 9).encode();
+        byte[] content = new InflaterInputStream(new ByteArrayInputStream(encoded)).readAllBytes();
+        byte[] older = new DeflaterInputStream(new ByteArrayInputStream(content, 0, content.length - Long.BYTES))
+                .readAllBytes();
+
+        assertThat(catchThrowable(() -> CatalogMessage.decode(older)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("too old");
     }
 
     private static void fuzz(byte[] intact, Consumer<byte[]> decode) {

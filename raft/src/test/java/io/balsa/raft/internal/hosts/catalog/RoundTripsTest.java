@@ -6,7 +6,6 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.hosts.catalog.CatalogCluster.Host;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -31,12 +30,7 @@ class RoundTripsTest {
             cluster.tick(40);
         }
         byte[] delayed = new CatalogMessage(
-                        "a",
-                        true,
-                        first.catalog.name("a").saved,
-                        0,
-                        Map.of(),
-                        OptionalLong.of(first.catalog.hosts.digest()))
+                        "a", true, first.catalog.name("a").saved, 0, Map.of(), first.catalog.hosts.digest())
                 .encode();
         cluster.partitioned.add(lagging.id);
         if (creates) {

@@ -176,7 +176,6 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
                 .setMaxEvents(MAX_EVENTS)
                 .setWithPrevious(range.hasPrevious())
                 .setKeysOnly(range.isKeysOnly())
-                .setInChunks(true)
                 .setSkipEvents(chunkedEvents)
                 .build();
         follow(chunkedEvents > 0 ? revision + 1 : revision, builder -> builder.setWatchKeys(query), this::tell);
@@ -193,9 +192,6 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         KeyEvents events = answer.getKeyEvents();
         List<KeyChange> changes = events.getEventsList().stream()
                 .filter(event -> range.contains(event.getKey()))
-                // A server of an older version sends the values anyway.
-                .map(event ->
-                        range.isKeysOnly() ? event.toBuilder().clearValue().build() : event)
                 .map(Wire::keyChange)
                 .toList();
         if (events.hasChunk()) {

@@ -58,7 +58,6 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
                     .setName(name)
                     .setAfterIndex(index)
                     .setMaxEvents(MAX_EVENTS)
-                    .setInChunks(true)
                     .setOnlyChecked(listener.needsOnlyCheckedInstances())
                     .setSkipEvents(chunkedEvents)
                     .build();

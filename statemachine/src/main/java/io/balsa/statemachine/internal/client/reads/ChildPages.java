@@ -2,6 +2,7 @@ package io.balsa.statemachine.internal.client.reads;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.engine.Engine;
+import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Wire;
 import io.balsa.statemachine.internal.operation.KeyFolders;
 import io.balsa.statemachine.internal.proto.Answer;
@@ -14,7 +15,6 @@ import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.KeyChildren;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyRange;
-import io.balsa.statemachine.session.UnicodeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,16 +24,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Lists the keys and folders directly below a prefix.
  *
- * <p>A server sends one key of each folder. One of an older version ignores the delimiter and sends them all. Both
- * responses are grouped here by the same rule, so the result does not depend on which server responds.
+ * <p>A server sends one key of each folder, from which this takes the folder's name.
  */
 public final class ChildPages extends RevisionPages<KeyChildren> {
-    /**
-     * The fewest keys to request from a server that does not skip folders. One may lie directly below the prefix, and
-     * the next may begin a folder.
-     */
-    private static final int MIN_READ_KEYS = 2;
-
     private final KeyFolders folders;
     private final ReadConsistency consistency;
     private final boolean isOnePage;
@@ -49,9 +42,6 @@ public final class ChildPages extends RevisionPages<KeyChildren> {
 
     /** The last key that was read. It or its folder has been listed, here or on an earlier page. */
     private String lastKey;
-
-    /** The most keys that the next request asks for. */
-    private int readKeys;
 
     private record Found(List<KeyInfo> keys, List<String> folders) {}
 
@@ -86,7 +76,6 @@ public final class ChildPages extends RevisionPages<KeyChildren> {
         bytes = 0;
         revision = range.revision();
         lastKey = range.afterKey();
-        readKeys = KeyQueries.MAX_LISTED_KEYS;
     }
 
     @Override
@@ -104,13 +93,20 @@ public final class ChildPages extends RevisionPages<KeyChildren> {
         }
         ListKeys query = KeyPages.query(range.after(lastKey).atRevision(revision))
                 .setDelimiter(folders.delimiter())
-                .setFromKey(boundAfterLastKey())
-                .setLimit(Math.min(readKeys, Math.max(1, limit - count)))
+                .setLimit(Math.clamp(limit - count, 1, KeyQueries.MAX_LISTED_KEYS))
                 .build();
         // Only the first response says how old the list may be. The others need a server that has its revision.
         ReadConsistency needed = lastKey.equals(range.afterKey()) ? consistency : ReadConsistency.SESSION;
         return KeyPages.ask(engine, builder -> builder.setListKeys(query), needed, what())
-                .thenApply(Answer::getKeyList);
+                .thenApply(this::levelOf);
+    }
+
+    /** A server that ignores the delimiter sends all keys of each folder. */
+    private KeyList levelOf(Answer answer) {
+        if (!answer.getKeyList().getSkipsFolders()) {
+            throw Failures.olderServer(what());
+        }
+        return answer.getKeyList();
     }
 
     private Optional<String> problem() {
@@ -118,20 +114,6 @@ public final class ChildPages extends RevisionPages<KeyChildren> {
             return Optional.of("folders are below a prefix, so use KeyRange.of(prefix)");
         }
         return folders.delimiter().isEmpty() ? Optional.of("the delimiter is empty") : Optional.empty();
-    }
-
-    /**
-     * The first string after all keys of a folder, from which a server that ignores the delimiter continues. Empty if
-     * it would be longer than the folder's name, and so perhaps than a key may be. Such a server then sends the
-     * folder's keys, which is only slower.
-     */
-    private static String boundAfter(String folder) {
-        int last = folder.codePointBefore(folder.length());
-        if (last == Character.MAX_CODE_POINT || last + 1 == Character.MIN_SURROGATE) {
-            return "";
-        }
-        String bound = folder.substring(0, folder.length() - Character.charCount(last)) + Character.toString(last + 1);
-        return UnicodeText.bytes(bound) > UnicodeText.bytes(folder) ? "" : bound;
     }
 
     @Override
@@ -145,36 +127,26 @@ public final class ChildPages extends RevisionPages<KeyChildren> {
             }
         }
         hasMore = list.getMore();
-        // From a server that does not skip folders, all further keys may lie in the last one.
-        if (!hasMore || (list.getSkipsFolders() && (isOnePage || count == limit))) {
+        if (!hasMore || isOnePage || count == limit) {
             return true;
         }
         int added = count - countBefore;
         if (added > 0) {
             found.expectMore(added, list.getSerializedSize());
         }
-        // Keys within a folder are read in vain, so requests grow only while they end outside of one.
-        boolean readsFolder = !list.getSkipsFolders() && !boundAfterLastKey().isEmpty();
-        readKeys = readsFolder ? MIN_READ_KEYS : Math.min(2 * readKeys, KeyQueries.MAX_LISTED_KEYS);
         return false;
-    }
-
-    private String boundAfterLastKey() {
-        return folders.folderOf(lastKey).map(ChildPages::boundAfter).orElse("");
     }
 
     /** Returns false if the result is full. */
     private boolean add(ListedKey key) {
         Optional<String> folder = folders.folderOf(key.getKey());
-        if (folder.isEmpty() || !folder.equals(folders.folderOf(lastKey))) {
-            bytes += folder.isPresent() ? key.getKeyBytes().size() : key.getSerializedSize();
-            if (count == limit || (isOnePage && count > 0 && bytes > StateLimit.ANSWER_BYTES.value())) {
-                return false;
-            }
-            count++;
-            Found all = found.get();
-            folder.ifPresentOrElse(all.folders()::add, () -> all.keys().add(Wire.keyInfo(key)));
+        bytes += folder.isPresent() ? key.getKeyBytes().size() : key.getSerializedSize();
+        if (count == limit || (isOnePage && count > 0 && bytes > StateLimit.ANSWER_BYTES.value())) {
+            return false;
         }
+        count++;
+        Found all = found.get();
+        folder.ifPresentOrElse(all.folders()::add, () -> all.keys().add(Wire.keyInfo(key)));
         lastKey = key.getKey();
         return true;
     }

@@ -1,6 +1,7 @@
 // The cluster as the node of this page knows it: the banner, its health, the members and the leaders.
-/* global NO_RESPONSE, Part, Poller, REFRESH_MILLIS, SLOW_MILLIS, Source, TIMEOUT_MILLIS, duration, element, printable, readUser, request,
-   sentence, show, showCount, user */
+/* global NO_GENERATION, NO_RESPONSE, Part, Poller, REFRESH_MILLIS, SLOW_MILLIS, Source, TIMEOUT_MILLIS, duration, element, printable, readUser,
+   request, sentence, show, showCount, user */
+/* exported watchClusterNow */
 'use strict';
 
 const SILENT_MILLIS = 2000;
@@ -12,6 +13,12 @@ const cluster = {
   responds: false,
   // False also if the node does not respond.
   hasLeader: false,
+  // Whether the node's copy of the state may be read. After a start, it is empty or partial until a leader says what is committed.
+  isLoaded: false,
+  // Only a read that a leader has confirmed is current, since a node that knows a leader may still be far behind it.
+  consistency: 'local',
+  // That of all data on the page. A cluster that loses its data issues the same revisions again, in another generation.
+  generation: undefined,
   // Whether the node takes no part in the cluster, for example because it was removed.
   isExcluded: false,
   // The latest time at which the node can have had a leader. Until it says so, nothing is confirmed since the page has loaded.
@@ -43,8 +50,14 @@ async function watchCluster() {
   clearTimeout(deadline);
   clearTimeout(timeout);
   if (!isCurrent()) return;
+  clusterRequest = undefined;
   changeCluster(() => found.failure ? noteFailure(found.failure) : noteStatus(found, isLate));
   clusterTimer = setTimeout(watchCluster, REFRESH_MILLIS);
+}
+
+// A read in flight goes on, so that repeated calls can't starve a slow one.
+function watchClusterNow() {
+  if (clusterRequest === undefined) watchCluster();
 }
 
 function refreshAll() {
@@ -55,7 +68,10 @@ function changeCluster(change) {
   const before = {...cluster};
   change();
   cluster.wasAsked = true;
-  if (['wasAsked', 'responds', 'hasLeader'].some(fact => cluster[fact] !== before[fact])) refreshAll();
+  if (cluster.generation !== before.generation) {
+    for (const poller of Poller.all) if (poller.readsState) poller.clear();
+  }
+  if (['wasAsked', 'responds', 'hasLeader', 'isLoaded', 'consistency', 'generation'].some(fact => cluster[fact] !== before[fact])) refreshAll();
   showBanner();
 }
 
@@ -63,18 +79,30 @@ async function readStatus(read) {
   const status = await read('/v1/status');
   // A learner can't tell a lost quorum from its own isolation.
   const isCutOff = !status.leader && (await read('/v1/members')).members.some(({id, role}) => id === status.id && role === 'learner');
+  const isLoaded = await hasLoaded(status, read);
   // Unlike the status, this may be rejected under load. The rights then stay as they were.
   await readUser(read).catch(() => undefined);
-  return {status, isCutOff};
+  return {status, isCutOff, isLoaded};
+}
+
+async function hasLoaded({leader, generation, commitIndex, lastApplied, lastIndex, snapshotIndex}, read) {
+  const hasAppliedAll = lastApplied > 0 && lastApplied >= commitIndex;
+  // With a leader, a read waits for whatever the node still lacks.
+  if (leader) return generation !== undefined || hasAppliedAll;
+  // A node starts from its snapshot, and applies the log after it only once a leader has committed an entry.
+  const hasReplayedLog = lastApplied > snapshotIndex || lastApplied === lastIndex;
+  return generation !== undefined && hasAppliedAll && hasReplayedLog && (await read('/v1/leaders')).leaders.length > 0;
 }
 
 function noteFailure(failure) {
   const text = `${sentence(failure.status ? failure.message : NO_RESPONSE)} The page keeps trying; the console of another node may work.`;
-  Object.assign(cluster, {responds: false, hasLeader: false, outage: {title: failure.status ? 'Unavailable' : 'No response', text}});
+  Object.assign(cluster, {
+    responds: false, hasLeader: false, isLoaded: false, outage: {title: failure.status ? 'Unavailable' : 'No response', text},
+  });
 }
 
 // A late status confirms nothing, so the page stays gray instead of changing its color with each response.
-function noteStatus({status, isCutOff}, isLate) {
+function noteStatus({status, isCutOff, isLoaded}, isLate) {
   const hasLeader = Boolean(status.leader);
   const time = duration(status.leaderUnchangedMillis);
   const consequence = status.excluded ? sentence(status.excluded)
@@ -83,13 +111,16 @@ function noteStatus({status, isCutOff}, isLate) {
   Object.assign(cluster, {
     responds: !isLate,
     hasLeader: hasLeader && !isLate,
+    isLoaded,
+    consistency: hasLeader ? 'linearizable' : 'local',
+    generation: status.generation ?? (isLoaded ? NO_GENERATION : cluster.generation),
     isExcluded: Boolean(status.excluded),
     lastLed: Date.now() - (hasLeader ? 0 : status.leaderUnchangedMillis),
     name: status.cluster,
     outage: !hasLeader ? {title: 'No leader', text: `Node ${status.id} has no leader. ${consequence}`}
       : isLate ? {title: 'Slow', text: `Node ${status.id} responds slowly; the console of another node may work.`} : undefined,
   });
-  const state = status.stateBytes === undefined
+  const state = status.stateBytes === undefined || !isLoaded
     ? '' : ` The state takes ${megabytes(status.stateBytes)} of ${megabytes(status.maxStateBytes)} MB.`;
   show(element('cluster-name'), status.cluster);
   show(element('summary'), hasLeader ? `${status.leader} leads` : 'There is no leader');

@@ -1,5 +1,5 @@
 // The panels that show one lock, instance, partition group or saga of a list.
-/* global Part, Source, addressOf, duration, element, healthOf, link, number, pathOf, printable, shortened, show, weightOf */
+/* global Part, Source, addressOf, cluster, duration, element, healthOf, link, number, pathOf, printable, shortened, show, weightOf */
 /* exported groupPanel, instancePanel, lockPanel, sagaPanel */
 'use strict';
 
@@ -97,7 +97,7 @@ function entries(title, object) {
 
 const instancePanel = new Panel('instance', 'services', Source.REPLICA, async (read, panel) => {
   const [name, id] = panel.names;
-  const {services: [instance]} = await read(pathOf('/v1/services', {name, id, consistency: 'local'}));
+  const {services: [instance]} = await read(pathOf('/v1/services', {name, id, consistency: cluster.consistency}));
   panel.note(instance ? '' : 'The instance is no longer registered.');
   panel.fill(!instance ? [] : properties([
     ['Address', addressOf(instance)],

@@ -1,17 +1,19 @@
 // The editor of a key. Each write is a compare-and-set. Save never overrides a warning: only the button within the warning does.
-/* global DELIMITER, TIMEOUT_MILLIS, abridged, element, keyList, keyPanel, printable, request, show, showButtons, showCount, showWritten */
+/* global DELIMITER, MAX_VALUE_BYTES, NO_GENERATION, TIMEOUT_MILLIS, abridged, cluster, element, isSameRevision, keyList, keyPanel, pathOf,
+   printable, request, show, showButtons, showCount, showWritten */
 /* exported newKey */
 'use strict';
 
 // A draft has:
 // - base: the revision that was current when the editor opened; undefined for a new key
 // - revision: the one that the write expects; undefined if it expects no key
+// - generation: the one to which that revision belongs
 // - text and newline, or isDelete
 // - proposedName: what the editor has filled in for a new key
 // - acceptedText, acceptedName and acceptsEmpty: what the reader wants to store despite a warning
 // - unresolved: the writes that have had no response, and so may have been applied
 function setDraft(key, draft) {
-  key.draft = draft && {revision: draft.base?.revision, unresolved: [], ...draft};
+  key.draft = draft && {revision: draft.base?.revision, generation: draft.base?.generation, unresolved: [], ...draft};
   element('key-text').hidden = Boolean(draft?.isDelete);
   replaceInput('key-text', draft?.text ?? '');
   replaceInput('key-new-name', draft?.proposedName ?? '');
@@ -86,8 +88,10 @@ function ttlOf(revision) {
 }
 
 function write({draft, current}, {name, text, value}) {
+  // The absence of a key means the same in every generation.
+  const generation = draft.revision !== undefined && draft.generation;
   const send = (method, path, fields) => request(path, {
-    method, headers: {'Content-Type': 'application/json'}, body: JSON.stringify(fields), signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+    method, generation, headers: {'Content-Type': 'application/json'}, body: JSON.stringify(fields), signal: AbortSignal.timeout(TIMEOUT_MILLIS),
   });
   if (draft.isDelete) {
     return send('POST', '/v1/transaction', {when: [{key: name, hasRevision: draft.revision}], then: [{delete: name}], otherwise: [{get: name}]});
@@ -99,17 +103,40 @@ function write({draft, current}, {name, text, value}) {
   });
 }
 
-// A mismatch may come from this draft's own write whose response was lost. Returns {revision} or {failure}.
+// The key in the generation that the cluster has now. It has no revision if the key has no value.
+async function readInPresentGeneration(name) {
+  const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
+  const {generation = NO_GENERATION} = await request('/v1/status', {signal});
+  const {keys: [found]} = await request(
+    pathOf('/v1/keys', {prefix: name, limit: 1, valueBytes: MAX_VALUE_BYTES, consistency: 'linearizable'}), {signal, generation});
+  return {...found?.key === name && found, generation};
+}
+
+// Returns {failure} unless the write is applied, and `found`: the key's revision and generation, if the node has said what the key is now.
 async function attempt(key, sent) {
   const {draft} = key;
+  // A response can't be of an earlier generation than this. If it is of a later one, the next write is rejected, which is safe.
+  const generation = draft.revision === undefined ? cluster.generation ?? NO_GENERATION : draft.generation;
   try {
-    return await write(key, sent);
+    const {revision} = await write(key, sent);
+    return {found: draft.isDelete ? {generation} : {revision, generation, value: sent.value}};
   } catch (failure) {
-    if (failure.code !== 'mismatch' || draft !== key.draft) return {failure};
-    if (draft.isDelete) return failure.results[0].exists ? {failure} : {};
-    if (!draft.unresolved.some(({name, value}) => name === sent.name && value === failure.value)) return {failure};
-    if (failure.value === sent.value) return {revision: failure.revision};
-    Object.assign(draft, {revision: failure.revision, unresolved: []});
+    if (draft !== key.draft) return {failure};
+    if (failure.code === 'other_generation') {
+      const found = await readInPresentGeneration(sent.name).catch(() => undefined);
+      const expected = {revision: draft.revision, generation, value: draft.base?.value};
+      if (!found || draft !== key.draft || found.generation === generation || !isSameRevision(expected, found)) return {failure, found};
+      draft.generation = found.generation;
+      return attempt(key, sent);
+    }
+    if (failure.code !== 'mismatch') return {failure};
+    const {revision, value} = draft.isDelete ? failure.results[0] : failure;
+    const found = {revision, generation, value};
+    if (draft.isDelete) return failure.results[0].exists ? {failure, found} : {found: {generation}};
+    // A mismatch may come from this draft's own write whose response was lost.
+    if (!draft.unresolved.some(earlier => earlier.name === sent.name && earlier.value === value)) return {failure, found};
+    if (value === sent.value) return {found};
+    Object.assign(draft, {revision, generation, unresolved: []});
     return attempt(key, sent);
   }
 }
@@ -124,7 +151,7 @@ function goToLine(line) {
 }
 
 // The draft stays, so that no typing is lost.
-function showFailure(key, sent, failure) {
+function showFailure(key, sent, failure, found) {
   const {draft} = key;
   const nothing = draft.unresolved.length > 0 ? 'An earlier attempt may have been applied, but not this one'
     : `Nothing was ${draft.isDelete ? 'deleted' : 'saved'}`;
@@ -136,6 +163,8 @@ function showFailure(key, sent, failure) {
     showProblem(`${nothing}: ${failure.message}.`, {label: 'Store invalid YAML', accept: () => Object.assign(draft, {acceptedText: sent.text})});
   } else if (failure.status === 401) {
     showProblem(`${nothing}, since you had to sign in first. You can repeat it now.`);
+  } else if (failure.code === 'other_generation') {
+    showOtherGeneration(key, nothing, found);
   } else if (failure.code !== 'mismatch') {
     showProblem(`${nothing}: ${printable(failure.message)}`);
   } else if (key.name === undefined) {
@@ -144,12 +173,32 @@ function showFailure(key, sent, failure) {
     setDraft(key, undefined);
     showProblem(`${nothing}: the key has changed meanwhile.`);
   } else {
-    showConflict(draft, nothing, failure.revision);
+    showConflict(draft, nothing, found);
   }
 }
 
-function showConflict(draft, nothing, revision) {
-  const accept = () => Object.assign(draft, {revision});
+// Without `found`, the key could not be read, and the next Save tries again.
+function showOtherGeneration(key, nothing, found) {
+  const {draft} = key;
+  const cause = `${nothing}: the cluster has lost its data or was restored since you began.`;
+  if (draft.isDelete) setDraft(key, undefined);
+  if (draft.isDelete || !found) {
+    showProblem(cause);
+    return;
+  }
+  const {revision, generation} = found;
+  const accept = () => Object.assign(draft, {revision, generation, unresolved: []});
+  if (revision !== undefined) {
+    showProblem(`${cause} The key's present value is shown below. Your text is still here: merge the changes into it first.`,
+      {label: `Overwrite revision ${revision}`, accept});
+  } else {
+    const label = draft.base?.remainingMillis === undefined ? 'Create it again' : 'Create a permanent key';
+    showProblem(`${cause} The key no longer exists.`, {label, accept});
+  }
+}
+
+function showConflict(draft, nothing, {revision, generation}) {
+  const accept = () => Object.assign(draft, {revision, generation});
   if (revision !== undefined) {
     showProblem(`${nothing}: the key was changed meanwhile. Revision ${revision} is shown below, with the changes since you began.`
       + ' Your text is still here: merge them into it first.', {label: `Overwrite revision ${revision}`, accept});
@@ -161,12 +210,12 @@ function showConflict(draft, nothing, revision) {
   }
 }
 
-function showSuccess(key, sent, revision) {
+function showSuccess(key, sent, {revision, generation}) {
   const {isDelete} = key.draft;
   key.name = sent.name;
   keyPanel.setNames([sent.name]);
   const {remainingMillis, readAt} = key.draft.revision === undefined ? {} : key.current ?? key.draft.base;
-  const written = {revision, value: sent.value, remainingMillis, readAt};
+  const written = {revision, generation, value: sent.value, remainingMillis, readAt};
   showWritten(key, isDelete ? undefined : written);
   if (sent.text === element('key-text').value) {
     setDraft(key, undefined);
@@ -174,7 +223,7 @@ function showSuccess(key, sent, revision) {
     showStatus(isDelete ? 'The key is deleted.' : `The value is stored, as revision ${revision}.`);
     return;
   }
-  Object.assign(key.draft, {base: written, revision, text: sent.text, unresolved: []});
+  Object.assign(key.draft, {base: written, revision, generation, text: sent.text, unresolved: []});
   showEditor(key);
   showStatus(`The value is stored, as revision ${revision}. What you have typed since is not saved yet.`);
 }
@@ -212,17 +261,16 @@ async function save() {
   showEditor(key);
   showProblem('');
   showStatus(draft.isDelete ? 'Deleting…' : 'Saving…');
-  const {failure, revision} = await attempt(key, sent);
+  const {failure, found} = await attempt(key, sent);
   draft.isInFlight = false;
   keyList.refresh();
   // The reader has gone on to something else.
   if (keyPanel.item !== key || key.draft !== draft) return;
   showEditor(key);
   showStatus('');
-  if (failure) showFailure(key, sent, failure);
-  else showSuccess(key, sent, revision);
+  if (failure) showFailure(key, sent, failure, found);
+  else showSuccess(key, sent, found);
   key.selected = undefined;
-  key.needsFreshRead = !failure || failure.code === 'mismatch';
   keyPanel.refresh();
 }
 

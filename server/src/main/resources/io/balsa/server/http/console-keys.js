@@ -1,5 +1,5 @@
 // The list of keys, as folders.
-/* global CONTROL_CHARACTERS, List, SAGA_PREFIX, Source, abridged, element, keyPanel, newKey, pathOf, prefixesFor, printable */
+/* global CONTROL_CHARACTERS, List, SAGA_PREFIX, Source, abridged, cluster, element, keyPanel, newKey, pathOf, prefixesFor, printable */
 /* exported mayWrite */
 'use strict';
 
@@ -66,7 +66,7 @@ const keyList = new List('keys', Source.REPLICA, {
     return rows.length > 0 ? {rows} : undefined;
   },
   async load(read, {prefix, after}) {
-    const found = await read(pathOf('/v1/keys', {prefix, delimiter: DELIMITER, after, consistency: 'local'})).catch(failure => {
+    const found = await read(pathOf('/v1/keys', {prefix, delimiter: DELIMITER, after, consistency: cluster.consistency})).catch(failure => {
       element('keys-new').disabled = failure.code === 'needs_tls';
       throw failure;
     });

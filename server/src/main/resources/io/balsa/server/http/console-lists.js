@@ -1,6 +1,6 @@
 // The lists of locks, services, partition groups and sagas, and what they share with that of keys: filters and pages.
-/* global Count, Part, Source, TYPING_MILLIS, duration, element, groupPanel, instancePanel, link, lockPanel, number, pathOf, prefixesFor,
-   printable, sagaPanel, sentence, shortened */
+/* global Count, Part, Source, TYPING_MILLIS, cluster, duration, element, groupPanel, instancePanel, link, lockPanel, number, pathOf,
+   prefixesFor, printable, sagaPanel, sentence, shortened */
 /* exported SAGA_PREFIX */
 'use strict';
 
@@ -179,7 +179,7 @@ new List('services', Source.REPLICA, {
     // The cluster grants the list of one service, or that of all.
     const maySearch = prefixesFor('read', 'register').includes('');
     const {services, last} = await read(
-      pathOf('/v1/services', {[maySearch ? 'prefix' : 'name']: prefix, after, unhealthyOnly: isUrgent, consistency: 'local'}));
+      pathOf('/v1/services', {[maySearch ? 'prefix' : 'name']: prefix, after, unhealthyOnly: isUrgent, consistency: cluster.consistency}));
     const rows = services.map(service => ({
       key: JSON.stringify([service.name, service.id]),
       cells: [

@@ -1,6 +1,6 @@
 // What is read again and again: the parts of a view with their tables, the counts of the navigation, and the marks of old data.
 /* global NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, abridged, cluster, duration, element, link, number, printable, request, sentence, show,
-   showBanner, showCount, user */
+   showBanner, showCount, user, watchClusterNow */
 /* exported Count, Part */
 'use strict';
 
@@ -15,7 +15,7 @@ const LONG_WORD = /\S{21}/;
 const Source = Object.freeze({
   // The node's own observations, which need no leader.
   NODE: 'node',
-  // The node's copy of the state. It can be read without a leader, but is then not confirmed.
+  // The node's copy of the state. Once it is loaded, it can be read without a leader, but is then not confirmed.
   REPLICA: 'replica',
   // A read would wait for a leader, so none is sent without one.
   LEADER: 'leader',
@@ -32,6 +32,8 @@ class Poller {
   #request;
   // When the data on the page was last known to be current; undefined if there is no data.
   #confirmed;
+  // Whether the data was read without a leader. The return of one does not make it current.
+  #isUnconfirmed = false;
   // Why the last read has failed, if the next one may succeed.
   trouble;
   // The response to the last read, if the next one would be rejected too.
@@ -48,20 +50,34 @@ class Poller {
     return true;
   }
 
+  get readsState() {
+    return this.#source !== Source.NODE;
+  }
+
   async refresh() {
     this.#stop();
-    if (!this.isWanted || document.hidden || !cluster.wasAsked || user.mustSignIn || this.#lacksLeader) return;
+    if (!this.isWanted || document.hidden || !cluster.wasAsked || user.mustSignIn || this.#whyUnreadable) return;
     const controller = this.#request = new AbortController();
     const timeout = setTimeout(() => controller.abort(), TIMEOUT_MILLIS);
-    const failure = await this.#load(path => request(path, {signal: controller.signal}), this).then(() => undefined, reason => reason);
+    const options = {signal: controller.signal, generation: this.readsState && cluster.generation};
+    const failure = await this.#load(path => request(path, options), this).then(() => undefined, reason => reason);
     clearTimeout(timeout);
     // A later refresh has taken over.
     if (controller !== this.#request) return;
+    if (failure?.code === 'other_generation') {
+      this.clear();
+      this.refreshIn(this.#intervalMillis);
+      watchClusterNow();
+      return;
+    }
     // Such a response stays the same until the reader does something, and each request would be an entry in the audit log.
     const isFinal = [400, 401, 403, 404, 414].includes(failure?.status);
     const isRejected = isFinal && failure.status !== 401;
     if (isRejected) this.clear();
-    if (!failure) this.#confirmed = this.#source === Source.NODE || cluster.hasLeader ? Date.now() : cluster.lastLed;
+    if (!failure) {
+      this.#isUnconfirmed = this.readsState && !cluster.hasLeader;
+      this.#confirmed = this.#isUnconfirmed ? cluster.lastLed : Date.now();
+    }
     this.refusal = isRejected ? failure : undefined;
     this.trouble = failure && !isFinal ? failure.status ? failure.message : NO_RESPONSE : undefined;
     if (!isFinal) this.refreshIn(this.#intervalMillis);
@@ -79,8 +95,14 @@ class Poller {
     this.#request = undefined;
   }
 
-  get #lacksLeader() {
-    return this.#source === Source.LEADER && cluster.wasAsked && !cluster.hasLeader;
+  // Why no read is sent; undefined if the node's status allows one.
+  get #whyUnreadable() {
+    if (!this.readsState || !cluster.wasAsked) return undefined;
+    const lacksLeader = this.#source === Source.LEADER && !cluster.hasLeader;
+    if (cluster.isLoaded && !lacksLeader) return undefined;
+    if (!cluster.responds) return NO_RESPONSE;
+    if (lacksLeader) return 'the node has no leader';
+    return `the node's data is not loaded yet${cluster.hasLeader ? '' : ': it needs a leader for that'}`;
   }
 
   get hasData() {
@@ -89,15 +111,14 @@ class Poller {
 
   // Why the data can't be read at the moment; undefined if nothing is known against it.
   get obstacle() {
-    if (!this.#lacksLeader) return this.trouble;
-    return cluster.responds ? 'the node has no leader' : NO_RESPONSE;
+    return this.#whyUnreadable ?? this.trouble;
   }
 
   // The age of data that is not confirmed; undefined if it is current, or if there is none.
   get staleMillis() {
     if (!this.hasData) return undefined;
     const age = Date.now() - this.#confirmed;
-    const isVouchedFor = this.#source === Source.NODE ? cluster.responds : cluster.hasLeader;
+    const isVouchedFor = this.readsState ? cluster.hasLeader && cluster.isLoaded && !this.#isUnconfirmed : cluster.responds;
     return isVouchedFor && !this.trouble && age <= this.#intervalMillis + SLOW_MILLIS ? undefined : Math.max(1000, age);
   }
 

@@ -1,6 +1,6 @@
 // The panel of one key: its value and its earlier revisions.
-/* global Panel, SAGA_PREFIX, Source, bytesOf, cluster, duration, element, hex, isText, mayLeaveDraft, mayWrite, number, previewOf, setDraft,
-   show, showDiff */
+/* global NO_GENERATION, Panel, SAGA_PREFIX, Source, bytesOf, cluster, duration, element, hex, isText, mayLeaveDraft, mayWrite, number,
+   previewOf, setDraft, show, showDiff */
 /* exported showWritten */
 'use strict';
 
@@ -10,7 +10,13 @@ const DUMP_LINE_BYTES = 16;
 const MAX_VALUE_BYTES = 1 << 20;
 const COMPACTED = 'compacted';
 
-// The item of the panel.
+// A revision counts only within its generation. The first write of a cluster gives it one, so the page knows only the value of that write.
+function isSameRevision(earlier, later) {
+  return earlier.revision === later.revision
+    && (earlier.generation === later.generation || earlier.generation === NO_GENERATION && earlier.value === later.value);
+}
+
+// The item of the panel. Its revisions are all of one generation; only a draft outlasts that.
 class Key {
   // The current revision; undefined if the key has no value.
   current;
@@ -25,8 +31,6 @@ class Key {
   // The write that the reader prepares; see setDraft.
   draft;
   wantedRevisions = REVISIONS_AT_ONCE;
-  // After a write, this node's own state may not have it yet.
-  needsFreshRead = false;
 
   // The name is undefined until a new key is saved.
   constructor(name) {
@@ -35,10 +39,10 @@ class Key {
 
   // The key in the state at a revision, or in the current one for 0. A list, unlike /v1/key, can return just the start of a value.
   async #read(read, at, valueBytes = 200) {
-    const consistency = this.needsFreshRead && cluster.hasLeader ? 'linearizable' : 'local';
+    const {consistency, generation} = cluster;
     const {keys: [found]} = await read(
       `/v1/keys?prefix=${encodeURIComponent(this.name)}&limit=1&revision=${at}&valueBytes=${valueBytes}&consistency=${consistency}`);
-    return found?.key === this.name ? {...found, at} : undefined;
+    return found?.key === this.name ? {...found, at, generation} : undefined;
   }
 
   async #readUnlessCompacted(read, at, valueBytes) {
@@ -58,7 +62,6 @@ class Key {
     if (found?.truncated && !known.has(found.revision)) {
       found = await this.#read(read, 0, MAX_VALUE_BYTES);
     }
-    this.needsFreshRead = false;
     const current = found && Object.assign(known.get(found.revision) ?? found, {remainingMillis: found.remainingMillis, readAt: Date.now()});
     const revisions = [];
     for (let each = current; each?.revision && revisions.length < this.wantedRevisions; each = each.previous) {
@@ -117,7 +120,7 @@ const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel)
   const revisions = await key.update(read);
   const chosen = key.selected ?? key.current;
   // The editor needs all changes since it opened, not only the last one.
-  const base = !key.selected && key.draft?.base?.revision < chosen?.revision ? key.draft.base : undefined;
+  const base = !key.selected && isOutdated(key.draft?.base, chosen) ? key.draft.base : undefined;
   if (chosen !== key.shown || base !== key.shownBase) {
     showValue(key, chosen, await key.whole(read, chosen), base ?? await key.whole(read, chosen?.previous), base);
   }
@@ -127,7 +130,7 @@ const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel)
       {text: String(revision.revision), style: 'number', action: () => select(revision)},
       previewOf({...revision, ...startOf(revision)}),
       revision.valueBytes,
-      [revision === key.current && 'current', revision === chosen && 'shown'].filter(Boolean).join(', '),
+      [revision === key.current && (cluster.hasLeader ? 'current' : 'last known'), revision === chosen && 'shown'].filter(Boolean).join(', '),
     ],
   })));
   const beyond = revisions.at(-1)?.previous;
@@ -137,6 +140,12 @@ const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel)
   showSummary(key, chosen);
   showButtons(key);
 });
+
+// A read without a leader may return a revision that is older than the reader's own write.
+function isOutdated(base, current) {
+  if (!base || !current || isSameRevision(base, current)) return false;
+  return base.generation !== current.generation || base.revision < current.revision;
+}
 
 // A draft has the value of its key, so it must not reach another user.
 document.addEventListener('userchange', () => {
@@ -182,7 +191,9 @@ function showValue(key, chosen, whole, previous, base) {
   const hasDiff = Boolean(whole && previous && isText(whole) && isText(previous));
   element('key-changes').hidden = !hasDiff;
   if (hasDiff) {
-    show(element('key-diff-title'), `Changes ${base ? 'since you began to edit, ' : ''}from revision ${previous.revision} to ${whole.revision}`);
+    const range = previous.generation === whole.generation ? `from revision ${previous.revision} to ${whole.revision}`
+      : `from the cluster's former data to revision ${whole.revision}`;
+    show(element('key-diff-title'), `Changes ${base ? 'since you began to edit, ' : ''}${range}`);
     showDiff(element('key-diff'), previous.value, whole.value);
   } else {
     element('key-diff').replaceChildren();

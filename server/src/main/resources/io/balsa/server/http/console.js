@@ -1,7 +1,7 @@
 // What all parts of the console share: texts and requests. Texts of users are set as text, never as HTML.
 /* global askToSignIn, user */
-/* exported CONTROL_CHARACTERS, NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, TYPING_MILLIS, abridged, duration, element, number, pathOf,
-   printable, request, sentence, shortened, show */
+/* exported CONTROL_CHARACTERS, NO_GENERATION, NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, TYPING_MILLIS, abridged, duration, element,
+   number, pathOf, printable, request, sentence, shortened, show */
 'use strict';
 
 const REFRESH_MILLIS = 2000;
@@ -57,6 +57,9 @@ function abridged(name) {
 
 const NO_RESPONSE = 'the node does not respond. It may have stopped, or be out of reach';
 
+// A cluster has no generation before its first write.
+const NO_GENERATION = '0';
+
 // The Java client begins a message with its own name for the request, such as "compare-and-set 'key'". A reader needs only the cause.
 const OPERATION = /^[^':]*(?:'.*'[^':]*)? was (?:refused|not applied|not answered|not sent): /s;
 
@@ -81,10 +84,15 @@ function pathOf(path, parameters) {
   return `${path}?${new URLSearchParams(Object.entries(parameters).filter(([, value]) => value))}`;
 }
 
-// A failure without a status has had no response.
-async function request(path, options, authorization = user.authorization) {
-  // With this header, the node does not make the browser ask for a password.
-  const headers = {...options.headers, 'Balsa-Console': 'true', ...authorization && {Authorization: authorization}};
+// A failure without a status has had no response. The node rejects a request with another generation than its own.
+async function request(path, {generation, ...options}, authorization = user.authorization) {
+  const headers = {
+    ...options.headers,
+    // With this header, the node does not make the browser ask for a password.
+    'Balsa-Console': 'true',
+    ...authorization && {Authorization: authorization},
+    ...generation && {'Balsa-Generation': generation},
+  };
   // Without the origin, the path would have the password in it if the address of the page has one, and fetch refuses that.
   // The path is relative to the page, since a reverse proxy may serve it under a prefix.
   const response = await fetch(new URL(`.${path}`, location.origin + location.pathname), {...options, headers});

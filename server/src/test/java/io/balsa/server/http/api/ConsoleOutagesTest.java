@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console of a cluster of three whose nodes stop, are cut off or respond slowly, in a browser. */
 @Tag("slow")
@@ -245,7 +247,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
-    void rowsAreGrayIfTheFirstStatusIsLate() {
+    void rowsWaitForALateFirstStatusAndAreThenGray() {
         followers.forEach(cluster::stop);
         Awaitility.await()
                 .atMost(JarProcess.PATIENCE)
@@ -262,14 +264,103 @@ class ConsoleOutagesTest {
                           ? released.then(() => real(url, options)) : real(url, options);"""));
         visit(leader, "#services");
         browser.command("Page.removeScriptToEvaluateOnNewDocument", Map.of("identifier", script.get("identifier")));
-        browser.awaitAll("#services tbody", "well");
-        assertOld("#services");
+        // Only the status says whether the node has loaded its data.
+        browser.awaitAll("#services", "Nothing is shown, since the node does not respond");
         browser.awaitAll("#banner", "The node does not respond");
         browser.awaitText("#to-locks .count", "?"::equals);
 
         browser.run("release()");
         browser.awaitAll("#banner", "has no leader");
+        browser.awaitAll("#services tbody", "well");
         assertOld("#services");
+    }
+
+    @Test
+    void aRestartedNodeShowsNothingOfItsStateUntilThatIsLoaded() {
+        cluster.ids().forEach(cluster::stop);
+        cluster.start(leader);
+        visit(leader, "#key=still&instance=shop&instance=well");
+        browser.run(
+                """
+                window.claims = new Set();
+                new MutationObserver(() => {
+                  const claims = /No service|no keys|no value|no longer|No lock|No saga|no partition|lock is free/g;
+                  for (const claim of document.body.textContent.match(claims) ?? []) window.claims.add(claim);
+                }).observe(document.body, {subtree: true, childList: true, characterData: true});""");
+        for (List<String> view : List.of(List.of("keys", "key"), List.of("services", "instance"))) {
+            browser.navigate("#to-" + view.getFirst());
+            view.forEach(part -> browser.awaitAll("#" + part + " .absence", "not loaded yet"));
+        }
+        assertThat(browser.text("#to-services .count")).isEqualTo("?");
+        assertThat(browser.text("#details")).doesNotContain("The state takes");
+
+        cluster.start(followers.get(0));
+        browser.awaitAll("#services tbody", "well", "ill");
+        browser.awaitAll("#instance tbody", "10.0.0.9:1");
+        browser.navigate("#to-keys");
+        browser.awaitText("#key-value", "there"::equals);
+        assertThat(browser.run("return [...claims]")).isEqualTo(List.of());
+    }
+
+    @Test
+    void whatWasReadWithoutALeaderIsNotCurrentJustBecauseOneIsBack() {
+        visit(leader, "#key=still");
+        browser.awaitAll("#key tbody", "current");
+        followers.forEach(cluster::stop);
+        browser.awaitAll("#key tbody", "last known");
+        browser.run("const real = fetch; window.fetch = (url, options) =>"
+                + " url.pathname === '/v1/keys' ? new Promise(() => {}) : real(url, options)");
+
+        cluster.heal();
+        browser.awaitText("#summary", text -> text.endsWith("leads"));
+        assertThat(browser.text("#key .age")).startsWith("Not confirmed");
+        assertThat(browser.text("#keys .age")).startsWith("Not confirmed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEditOnAFollowerOutlastsAFailoverAndIsAppliedOnce(boolean savesWithoutALeader) {
+        visit(followers.get(0), "#key=still");
+        browser.click("#key", "Edit");
+        browser.fill("#key-text", "changed");
+        cluster.stop(leader);
+        if (savesWithoutALeader) {
+            // This keeps the election from ending before the save has failed.
+            cluster.stop(followers.get(1));
+            browser.click("#key", "Save");
+            browser.awaitText("#key-problem", text -> text.matches("(Nothing was saved|The change may or may not).*"));
+            cluster.start(followers.get(1));
+        }
+        String successor = cluster.awaitLeader(JarProcess.PATIENCE);
+        browser.awaitText("#summary", (successor + " leads")::equals);
+        assertThat(browser.value("#key-text")).isEqualTo("changed");
+
+        browser.click("#key", "Save");
+        assertSavedOnce();
+    }
+
+    @Test
+    void aSaveOnAFollowerThatIsInFlightDuringAFailoverIsAppliedOnce() {
+        visit(followers.get(0), "#key=still");
+        browser.click("#key", "Edit");
+        browser.fill("#key-text", "changed");
+        cluster.cutOff(leader);
+        browser.click("#key", "Save");
+        String successor = cluster.awaitLeader(JarProcess.PATIENCE);
+        browser.awaitText("#summary", (successor + " leads")::equals);
+        browser.awaitText("#key-status", text -> !text.equals("Saving…"));
+        // The election may take longer than the request's timeout. The page then asks the reader to save again.
+        if (!browser.text("#key-problem").isEmpty()) {
+            browser.click("#key", "Save");
+        }
+        assertSavedOnce();
+    }
+
+    private void assertSavedOnce() {
+        browser.awaitAll("#key-status", "The value is stored");
+        browser.awaitAll("#key-diff", "- there", "+ changed");
+        assertThat(browser.text("#key tbody").strip().lines()).hasSize(2);
+        assertStored("changed");
     }
 
     @Test

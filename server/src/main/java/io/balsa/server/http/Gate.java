@@ -16,6 +16,7 @@ import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.UnicodeText;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -187,6 +188,10 @@ final class Gate implements AutoCloseable {
             user.rights().require(new Demand(operation, "", Set.of()));
         } catch (AccessDeniedException noUser) {
             // Each user may do this, so the client is none.
+            if (isAnonymous(call) && call.headers().contains(Responses.CONSOLE_HEADER)) {
+                // For the console this is no fault but a first visit, which it greets with its form.
+                throw new ApiException(401, "unauthenticated", noUser.getMessage(), Map.of("anonymous", true));
+            }
             throw new ClientRefusedException(noUser.getMessage());
         }
         if (policy.needsUser(call.protection()) && user.rights().name().isEmpty()) {
@@ -194,6 +199,10 @@ final class Gate implements AutoCloseable {
                     + " cluster has no users; to admit passwords and tokens, run: balsa user add NAME --role admin");
         }
         return action.apply(user);
+    }
+
+    private static boolean isAnonymous(Call call) {
+        return call.protection() != Protection.CERTIFICATE && !call.headers().contains(HttpHeaderNames.AUTHORIZATION);
     }
 
     /** The client of the connection, with the credentials of the request. */
@@ -249,9 +258,7 @@ final class Gate implements AutoCloseable {
         } else if (cause instanceof ClientRefusedException) {
             return Page.error(401, "unauthenticated", cause.getMessage());
         } else if (cause instanceof AccessDeniedException) {
-            boolean isAnonymous = call.protection() != Protection.CERTIFICATE
-                    && !call.headers().contains(HttpHeaderNames.AUTHORIZATION);
-            return isAnonymous
+            return isAnonymous(call)
                     ? Page.error(401, "unauthenticated", cause.getMessage())
                     : Page.error(403, "denied", cause.getMessage());
         } else if (cause instanceof CompactedException) {

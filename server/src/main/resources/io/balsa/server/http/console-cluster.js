@@ -11,6 +11,8 @@ const MARK_MILLIS = 500;
 const cluster = {
   wasAsked: false,
   responds: false,
+  // The node's reason if it has rejected the request, for example because it is starting.
+  rejection: undefined,
   // False also if the node does not respond.
   hasLeader: false,
   // Whether the node's copy of the state may be read. After a start, it is empty or partial until a leader says what is committed.
@@ -24,6 +26,7 @@ const cluster = {
   // The latest time at which the node can have had a leader. Until it says so, nothing is confirmed since the page has loaded.
   lastLed: Date.now(),
   name: '',
+  nodeId: '',
   // Why nothing can be confirmed, as {title, text}; undefined while all is well.
   outage: undefined,
 };
@@ -95,21 +98,22 @@ async function hasLoaded({leader, generation, commitIndex, lastApplied, lastInde
 }
 
 function noteFailure(failure) {
-  const text = `${sentence(failure.status ? failure.message : NO_RESPONSE)} The page keeps trying; the console of another node may work.`;
+  const rejection = failure.status && failure.message;
+  const text = `${sentence(rejection ?? NO_RESPONSE)} The page keeps trying; the console of another node may work.`;
   Object.assign(cluster, {
-    responds: false, hasLeader: false, isLoaded: false, outage: {title: failure.status ? 'Unavailable' : 'No response', text},
+    responds: false, rejection, hasLeader: false, isLoaded: false, outage: {title: failure.status ? 'Unavailable' : 'No response', text},
   });
 }
 
 // A late status confirms nothing, so the page stays gray instead of changing its color with each response.
 function noteStatus({status, isCutOff, isLoaded}, isLate) {
   const hasLeader = Boolean(status.leader);
-  const time = duration(status.leaderUnchangedMillis);
   const consequence = status.excluded ? sentence(status.excluded)
     : isCutOff ? 'It does not vote, so the cluster may still work: open the console of a voter.'
       : 'Nothing is lost, but it takes no writes and grants no locks.';
   Object.assign(cluster, {
     responds: !isLate,
+    rejection: undefined,
     hasLeader: hasLeader && !isLate,
     isLoaded,
     consistency: hasLeader ? 'linearizable' : 'local',
@@ -117,6 +121,7 @@ function noteStatus({status, isCutOff, isLoaded}, isLate) {
     isExcluded: Boolean(status.excluded),
     lastLed: Date.now() - (hasLeader ? 0 : status.leaderUnchangedMillis),
     name: status.cluster,
+    nodeId: status.id,
     outage: !hasLeader ? {title: 'No leader', text: `Node ${status.id} has no leader. ${consequence}`}
       : isLate ? {title: 'Slow', text: `Node ${status.id} responds slowly; the console of another node may work.`} : undefined,
   });
@@ -124,8 +129,14 @@ function noteStatus({status, isCutOff, isLoaded}, isLate) {
     ? '' : ` The state takes ${megabytes(status.stateBytes)} of ${megabytes(status.maxStateBytes)} MB.`;
   show(element('cluster-name'), status.cluster);
   show(element('summary'), hasLeader ? `${status.leader} leads` : 'There is no leader');
-  const since = hasLeader ? `for ${time}, in term ${status.term}` : `for this node, for at least ${time}`;
+  const since = hasLeader ? `for ${leadingTime(status.leader, status.leaderUnchangedMillis)}, in term ${status.term}`
+    : `for this node, for at least ${duration(status.leaderUnchangedMillis)}`;
   show(element('details'), `${since}. This is the page of ${status.id}.${state}`);
+}
+
+// A node knows only since when it has heard from another leader, which may have led before this node started or could reach it.
+function leadingTime(leader, millis) {
+  return `${leader === cluster.nodeId ? '' : 'at least '}${duration(millis)}`;
 }
 
 // The banner and the title have the cause, and each part has its age. The banner's text stays the same, so a screen reader reads it once.
@@ -224,7 +235,7 @@ new Part('leaders', Source.NODE, async (read, part) => {
   const {leaders, leaderlessMillis} = await read('/v1/leaders');
   part.fill(leaders.map(({leader, term, began, ledMillis, leaderlessBeforeMillis}) => ({
     key: `${began} ${term}`,
-    cells: [leader, term, new Date(began).toLocaleString(), duration(ledMillis), duration(leaderlessBeforeMillis)],
+    cells: [leader, term, new Date(began).toLocaleString(), leadingTime(leader, ledMillis), duration(leaderlessBeforeMillis)],
   })));
   part.note(leaderlessMillis
     ? `There has been no leader for at least ${duration(leaderlessMillis)}.`

@@ -1,5 +1,6 @@
 // The panels that show one lock, instance, partition group or saga of a list.
-/* global Part, Source, addressOf, cluster, duration, element, healthOf, link, number, pathOf, printable, shortened, show, weightOf */
+/* global Part, Source, addressOf, cluster, counted, duration, element, healthOf, link, number, pathOf, printable, shortened, show,
+   weightOf */
 /* exported groupPanel, instancePanel, lockPanel, sagaPanel */
 'use strict';
 
@@ -64,26 +65,41 @@ class Panel extends Part {
   }
 }
 
+function modeOf({mode, permits, capacity}) {
+  return mode === 'permits' ? `semaphore, ${number(permits)} of ${counted(capacity, 'permit')} taken` : mode;
+}
+
+function holdingOf({permits, count}, mode) {
+  if (permits) return `holds ${counted(permits, 'permit')}`;
+  return `${mode === 'shared' ? 'shares' : 'holds'} it${count > 1 ? `, ${number(count)} times` : ''}`;
+}
+
+function waitingOf({permits, mode}) {
+  if (permits) return `waits for ${counted(permits, 'permit')}`;
+  return mode === 'shared' ? 'waits to share it' : 'waits';
+}
+
 const lockPanel = new Panel('lock', 'locks', Source.LEADER, async (read, panel) => {
-  const {held, holders, waiters, holderCount, waiterCount} = await read(pathOf('/v1/lock', {name: panel.names[0]}));
+  const lock = await read(pathOf('/v1/lock', {name: panel.names[0]}));
+  const {held, holders, waiters, holderCount, waiterCount} = lock;
   panel.fill([
     ...holders.map(holder => ({
       key: `holder ${holder.lease}`,
       cells: [
-        holder.client, {text: 'holds it', style: 'good'}, {text: String(holder.token), style: 'number'}, duration(holder.heldMillis),
-        duration(holder.remainingMillis), shortened(holder.data ?? ''),
+        holder.client, {text: holdingOf(holder, lock.mode), style: 'good'}, {text: String(holder.token), style: 'number'},
+        duration(holder.heldMillis), duration(holder.remainingMillis), shortened(holder.data ?? ''),
       ],
     })),
     ...waiters.map((waiter, index) => ({
       key: `waiter ${index} ${waiter.session}`,
       cells: [
-        waiter.client, 'waits', '', waiter.waitingMillis === undefined ? '' : duration(waiter.waitingMillis),
+        waiter.client, waitingOf(waiter), '', waiter.waitingMillis === undefined ? '' : duration(waiter.waitingMillis),
         duration(waiter.remainingMillis), shortened(waiter.data ?? ''),
       ],
     })),
   ]);
   const hidden = holderCount + waiterCount - holders.length - waiters.length;
-  panel.note(!held ? 'The lock is free.' : hidden > 0 ? `${number(hidden)} more clients hold it or wait.` : '');
+  panel.note(!held ? 'The lock is free.' : `Mode: ${modeOf(lock)}.${hidden > 0 ? ` Not shown: ${counted(hidden, 'more client')}.` : ''}`);
 });
 
 // Rows of a name and a value. Empty values are left out.
@@ -138,7 +154,7 @@ const sagaPanel = new Panel('saga', 'sagas', Source.LEADER, async (read, panel) 
   const saga = await read(pathOf('/v1/saga', {name: panel.names[0], id: panel.names[1]}));
   panel.note('');
   const time = text => text && new Date(text).toLocaleString();
-  const failures = saga.failures ? `, after ${number(saga.failures)} failed ${saga.failures === 1 ? 'attempt' : 'attempts'}` : '';
+  const failures = saga.failures ? `, after ${counted(saga.failures, 'failed attempt')}` : '';
   panel.fill(saga.steps.map((step, index) => ({
     key: step.name,
     cells: [

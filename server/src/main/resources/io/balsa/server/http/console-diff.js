@@ -1,12 +1,12 @@
 // Compares two texts line by line.
-/* global number */
+/* global counted, number */
 /* exported showDiff */
 'use strict';
 
 // The search takes memory for the square of its edits, and at worst time for the product of edits and lines.
 const MAX_EDITS = 2000;
 const MAX_STEPS = 100_000_000;
-const MAX_DIFF_LINES = 2000;
+const MAX_CHANGED_LINES = 2000;
 const CONTEXT_LINES = 3;
 
 // The pairs of positions of a longest common subsequence, by Myers's algorithm; undefined if the lists differ too much.
@@ -82,29 +82,43 @@ function diffLine(tag, text, style = '') {
   return line;
 }
 
-// Fills an element with the changed lines and their context.
-function showDiff(target, before, after) {
-  const {lines, isExact} = diffLines(before.split('\n'), after.split('\n'));
+// The changed lines and their context as {sign, texts}, one per run of a sign, so that a huge diff needs few elements. A gap has no sign.
+function runsOf(lines, end) {
   const isNearChange = index => lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1).some(line => line.sign !== ' ');
-  const shown = [];
-  let skipped = 0;
-  let index = 0;
-  for (; index < lines.length && shown.length < MAX_DIFF_LINES; index++) {
-    if (!isNearChange(index)) {
-      skipped++;
-      continue;
-    }
-    if (skipped > 0) shown.push(diffLine('span', `… unchanged lines: ${number(skipped)}`, 'muted'));
-    skipped = 0;
-    const {sign, text} = lines[index];
-    shown.push(diffLine({'-': 'del', '+': 'ins'}[sign] ?? 'span', `${sign} ${text}`));
+  const runs = [];
+  for (let index = 0; index < end; index++) {
+    const sign = isNearChange(index) ? lines[index].sign : undefined;
+    if (runs.length === 0 || runs.at(-1).sign !== sign) runs.push({sign, texts: []});
+    runs.at(-1).texts.push(lines[index].text);
   }
-  const omitted = lines.slice(index).filter(line => line.sign !== ' ').length;
-  // These come first, where a reader sees them without scrolling.
-  const caveats = [
-    before === after && 'The same value was written again.',
-    !isExact && 'Too many lines have moved or changed to match them, so unchanged lines may be shown as replaced.',
-    omitted > 0 && `This is only the start of the changes. Changed lines not shown: ${number(omitted)}. Download the revisions to compare them.`,
-  ].filter(Boolean).map(text => diffLine('strong', text));
-  target.replaceChildren(...caveats, ...shown);
+  if (runs.at(-1)?.sign === undefined) runs.pop();
+  return runs;
+}
+
+// Fills an element with the changed lines and their context. If they are too many, a button shows the rest.
+function showDiff(target, restButton, before, after) {
+  const {lines, isExact} = diffLines(before.split('\n'), after.split('\n'));
+  const changed = [...lines.keys()].filter(index => lines[index].sign !== ' ');
+  const showFirst = count => {
+    const omitted = Math.max(0, changed.length - count);
+    // These come first, where a reader sees them without scrolling.
+    const caveats = [
+      before === after && 'The same value was written again.',
+      !isExact && 'Too many lines have moved or changed to match them, so unchanged lines may be shown as replaced.',
+      omitted > 0 && `This is only the start of the changes. Not shown: ${counted(omitted, 'changed line')}.`,
+    ].filter(Boolean).map(text => diffLine('strong', text));
+    target.replaceChildren(...caveats);
+    for (const {sign, texts} of runsOf(lines, changed[count] ?? lines.length)) {
+      target.append(sign === undefined ? diffLine('span', `… unchanged lines: ${number(texts.length)}`, 'muted')
+        : diffLine({'-': 'del', '+': 'ins'}[sign] ?? 'span', texts.map(text => `${sign} ${text}`).join('\n')));
+    }
+    restButton.hidden = omitted === 0;
+  };
+  showFirst(MAX_CHANGED_LINES);
+  restButton.onclick = () => {
+    const {scrollTop} = target;
+    showFirst(changed.length);
+    target.focus({preventScroll: true});
+    target.scrollTop = scrollTop;
+  };
 }

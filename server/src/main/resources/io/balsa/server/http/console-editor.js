@@ -1,7 +1,7 @@
 // The editor of a key. Each write is a compare-and-set. Save never overrides a warning: only the button within the warning does.
-/* global DELIMITER, MAX_VALUE_BYTES, NO_GENERATION, TIMEOUT_MILLIS, abridged, cluster, element, isSameRevision, keyList, keyPanel, pathOf,
-   printable, request, show, showButtons, showCount, showWritten */
-/* exported newKey */
+/* global DELIMITER, GROUP_PREFIX, MAX_VALUE_BYTES, NO_GENERATION, SAGA_PREFIX, TIMEOUT_MILLIS, abridged, cluster, element, isSameRevision,
+   keyList, keyPanel, mayWrite, pathOf, printable, replaceInput, request, show, showButtons, showCount, showWritten */
+/* exported newKey, reviewMessages */
 'use strict';
 
 // A draft has:
@@ -10,7 +10,8 @@
 // - generation: the one to which that revision belongs
 // - text and newline, or isDelete
 // - proposedName: what the editor has filled in for a new key
-// - acceptedText, acceptedName and acceptsEmpty: what the reader wants to store despite a warning
+// - acceptedText, acceptedName, acceptedRecord and acceptsEmpty: what the reader wants to store despite a warning
+// - deniedName: the name whose last write the cluster has rejected for lack of a permission
 // - unresolved: the writes that have had no response, and so may have been applied
 function setDraft(key, draft) {
   key.draft = draft && {revision: draft.base?.revision, generation: draft.base?.generation, unresolved: [], ...draft};
@@ -19,13 +20,26 @@ function setDraft(key, draft) {
   replaceInput('key-new-name', draft?.proposedName ?? '');
   show(element('key-save'), draft?.isDelete ? 'Delete this key' : 'Save');
   showEditor(key);
+  clearMessages(key);
+}
+
+function clearMessages(key) {
+  key.subjectOfMessage = undefined;
   showStatus('');
   showProblem('');
 }
 
-// Setting the value would keep the input's undo history, which has the text of another key, and perhaps of another user.
-function replaceInput(id, value) {
-  element(id).replaceWith(Object.assign(element(id).cloneNode(), {value}));
+// A message about the key, and the override within it, go once the key has changed again.
+function reviewMessages(key, present) {
+  if (!key.subjectOfMessage || isSameRevision(key.subjectOfMessage, present)) return;
+  const hadConflict = key.draft && !element('key-warning').hidden;
+  clearMessages(key);
+  if (!hadConflict) return;
+  key.subjectOfMessage = present;
+  // No override takes the place of the old one, since the reader may be about to click that.
+  const state = present.revision === undefined ? 'it has no value now' : `revision ${present.revision} is shown below`;
+  show(element('key-problem'), `The key has changed again: ${state}. Your text is still here, and is not saved.`);
+  element('key-warning').hidden = false;
 }
 
 function showEditor(key) {
@@ -166,6 +180,7 @@ function showFailure(key, sent, failure, found) {
   } else if (failure.code === 'other_generation') {
     showOtherGeneration(key, nothing, found);
   } else if (failure.code !== 'mismatch') {
+    if (failure.code === 'denied') draft.deniedName = sent.name;
     showProblem(`${nothing}: ${printable(failure.message)}`);
   } else if (key.name === undefined) {
     showProblem(`${nothing}: this key already exists.`);
@@ -231,6 +246,11 @@ function showSuccess(key, sent, {revision, generation}) {
 // What is probably a slip in a new key, as the arguments of showProblem; undefined if there is none.
 function questionAbout({name, text}, draft) {
   const ask = (question, label, consent) => [`Nothing was saved: ${question}`, {label, accept: () => Object.assign(draft, consent)}];
+  const owner = name.startsWith(SAGA_PREFIX) ? [SAGA_PREFIX, 'sagas'] : name.startsWith(GROUP_PREFIX) && [GROUP_PREFIX, 'partition groups'];
+  if (owner && name !== draft.acceptedRecord) {
+    return ask(`Balsa keeps its records of ${owner[1]} under ${owner[0]}, and another key there may disturb them.`,
+      `Create it under ${owner[0]}`, {acceptedRecord: name});
+  }
   if (name !== draft.acceptedName) {
     if (name !== name.trim()) {
       return ask(`the name begins or ends with white space, so it is another key than "${abridged(printable(name.trim()))}".`,
@@ -252,6 +272,8 @@ async function save() {
   const name = key.name ?? element('key-new-name').value;
   const text = element('key-text').value;
   const sent = {name, text, value: text.replaceAll('\n', draft.newline)};
+  clearMessages(key);
+  draft.deniedName = undefined;
   const question = key.name === undefined && questionAbout(sent, draft);
   if (question) {
     showProblem(...question);
@@ -259,7 +281,6 @@ async function save() {
   }
   draft.isInFlight = true;
   showEditor(key);
-  showProblem('');
   showStatus(draft.isDelete ? 'Deleting…' : 'Saving…');
   const {failure, found} = await attempt(key, sent);
   draft.isInFlight = false;
@@ -270,7 +291,8 @@ async function save() {
   showStatus('');
   if (failure) showFailure(key, sent, failure, found);
   else showSuccess(key, sent, found);
-  key.selected = undefined;
+  Object.assign(key, {selected: undefined, subjectOfMessage: found});
+  if (failure && found && key.draft) key.toReveal = ['key-changes', 'key-warning'];
   keyPanel.refresh();
 }
 
@@ -307,6 +329,14 @@ element('key-cancel').addEventListener('click', () => {
 });
 
 element('key-editor').addEventListener('input', showUnsaved);
+
+document.addEventListener('rightschange', () => {
+  const {draft} = keyPanel.item;
+  if (draft?.deniedName === undefined || !mayWrite(draft.deniedName)) return;
+  draft.deniedName = undefined;
+  clearMessages(keyPanel.item);
+  showStatus('You have the permission now, and can try again.');
+});
 
 // The editor has no box while it is closed or in another view.
 document.addEventListener('signin', () => {

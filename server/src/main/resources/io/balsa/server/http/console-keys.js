@@ -70,6 +70,7 @@ const keyList = new List('keys', Source.REPLICA, {
       element('keys-new').disabled = failure.code === 'needs_tls';
       throw failure;
     });
+    element('keys-new').disabled = false;
     const folders = found.folders.filter(name => name !== SAGA_PREFIX);
     const note = folders.length < found.folders.length ? `Balsa's own records are hidden. Type ${SAGA_PREFIX} to see them.` : undefined;
     return {rows: folderRows(prefix, folders, found.keys), last: found.last, note};

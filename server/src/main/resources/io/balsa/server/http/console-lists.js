@@ -1,7 +1,7 @@
 // The lists of locks, services, partition groups and sagas, and what they share with that of keys: filters and pages.
-/* global Count, Part, Source, TYPING_MILLIS, cluster, duration, element, groupPanel, instancePanel, link, lockPanel, number, pathOf,
-   prefixesFor, printable, sagaPanel, sentence, shortened */
-/* exported SAGA_PREFIX */
+/* global Count, Part, Source, TYPING_MILLIS, cluster, duration, element, groupPanel, instancePanel, link, lockPanel, modeOf, nameCell, number,
+   pathOf, prefixesFor, printable, replaceInput, sagaPanel, sentence, shortened */
+/* exported GROUP_PREFIX, SAGA_PREFIX */
 'use strict';
 
 const PAGE_ROWS = 100;
@@ -13,7 +13,8 @@ const GROUP_PREFIX = 'partition/';
 class List extends Part {
   #id;
   #options;
-  // What the link asks for, as {prefix, isUrgent, after, page}. The rows on the page always belong to it.
+  // What the link asks for, as {prefix, isUrgent, after, page}. The rows on the page always belong to it. A later page
+  // without `after` is searched for.
   #filter;
   // The parameter "after" of the pages that the reader has seen with this filter, by their numbers.
   #starts = new Map();
@@ -33,8 +34,12 @@ class List extends Part {
     this.#control('previous').addEventListener('click', () => this.#turnTo(this.#filter.page - 1, this.#starts.get(this.#filter.page - 1)));
     document.addEventListener('rightschange', () => {
       element(`to-${id}`).hidden = options.readable().length === 0;
-      this.refresh();
       count?.refresh();
+    });
+    // The link then resets the filter.
+    document.addEventListener('userchange', () => {
+      replaceInput(`${id}-prefix`, this.#filter.prefix);
+      this.#starts = new Map([[1, '']]);
     });
     link.follow(() => this.#followLink(0));
   }
@@ -63,21 +68,38 @@ class List extends Part {
     this.#setPage(page, after, 0);
   }
 
-  // Without `after`, it is the first page.
   #setPage(page, after, delayMillis) {
-    link.set(`${this.#id}.page`, after ? [String(page)] : []);
-    link.set(`${this.#id}.after`, after ? [after] : []);
+    this.#linkPage(page, after);
     this.#followLink(delayMillis);
+  }
+
+  #linkPage(page, after) {
+    link.set(`${this.#id}.page`, page > 1 ? [String(page)] : []);
+    link.set(`${this.#id}.after`, after ? [after] : []);
+  }
+
+  // The node lists only forwards, so a reader who has come by a link gets to the page before by way of all earlier ones.
+  async #findStart(read) {
+    const filter = this.#filter;
+    let page = Math.max(...[...this.#starts.keys()].filter(known => known <= filter.page));
+    for (; page < filter.page; page++) {
+      const {last} = await this.#options.load(read, {...filter, after: this.#starts.get(page)});
+      if (last === undefined) break;
+      this.#starts.set(page + 1, last);
+    }
+    Object.assign(filter, {page, after: this.#starts.get(page)});
+    this.#linkPage(page, filter.after);
+    this.#control('previous').hidden = page === 1;
   }
 
   #followLink(delayMillis) {
     const [prefix, only, page, after] = ['', '.only', '.page', '.after'].map(name => link.get(this.#id + name)[0] ?? '');
     const isUrgent = Boolean(only && this.#options.urgent);
-    const filter = {prefix, isUrgent, after, page: after ? Math.max(2, Number.parseInt(page) || 0) : 1};
+    const filter = {prefix, isUrgent, after, page: Math.max(after ? 2 : 1, Number.parseInt(page) || 0)};
     if (JSON.stringify(filter) === JSON.stringify(this.#filter)) return;
     if (prefix !== this.#filter?.prefix || isUrgent !== this.#filter.isUrgent) this.#starts = new Map([[1, '']]);
     this.#filter = filter;
-    this.#starts.set(filter.page, after);
+    if (after) this.#starts.set(filter.page, after);
     if (this.#control('prefix').value !== prefix) this.#control('prefix').value = prefix;
     if (this.#options.urgent) this.#control('urgent').checked = isUrgent;
     this.#options.onFilter?.(filter);
@@ -87,8 +109,6 @@ class List extends Part {
 
   clear() {
     super.clear();
-    // Somebody who has come by a link has not seen the page before.
-    this.#control('previous').textContent = this.#starts.has(this.#filter.page - 1) ? 'Previous page' : 'First page';
     this.#control('previous').hidden = this.#filter.page === 1;
     this.#control('next').hidden = true;
   }
@@ -96,8 +116,9 @@ class List extends Part {
   async #loadPage(read) {
     const {readable, load, outside} = this.#options;
     const filter = this.#filter;
-    const {rows, last, note} = readable().some(prefix => filter.prefix.startsWith(prefix)) ? await load(read, filter)
-      : outside?.(filter) ?? {rows: [], note: this.#whyForbidden()};
+    const mayList = readable().some(prefix => filter.prefix.startsWith(prefix));
+    if (mayList && filter.page > 1 && !filter.after) await this.#findStart(read);
+    const {rows, last, note} = mayList ? await load(read, filter) : outside?.(filter) ?? {rows: [], note: this.#whyForbidden()};
     this.fill(rows);
     this.#nextStart = last;
     this.#control('next').hidden = last === undefined;
@@ -145,10 +166,11 @@ new List('locks', Source.LEADER, {
       key: lock.name,
       cells: [
         {text: lock.name, action: event => lockPanel.open([lock.name], event.target)},
-        lock.holders[0].client + (lock.holderCount > 1 ? ` and ${lock.holderCount - 1} more` : ''),
+        nameCell(lock.holders[0].client + (lock.holderCount > 1 ? ` and ${lock.holderCount - 1} more` : '')),
         {text: String(lock.holders[0].token), style: 'number'},
         duration(lock.holders[0].heldMillis),
         lock.waiterCount,
+        modeOf(lock),
       ],
     }));
     return {rows, last};
@@ -183,8 +205,8 @@ new List('services', Source.REPLICA, {
     const rows = services.map(service => ({
       key: JSON.stringify([service.name, service.id]),
       cells: [
-        service.name, {text: service.id, action: event => instancePanel.open([service.name, service.id], event.target)},
-        addressOf(service), service.version, weightOf(service), healthOf(service),
+        nameCell(service.name), {text: service.id, action: event => instancePanel.open([service.name, service.id], event.target)},
+        nameCell(addressOf(service)), nameCell(service.version), weightOf(service), healthOf(service),
       ],
     }));
     return {rows, last, note: maySearch || rows.length > 0 ? undefined : 'Nothing matches. With your rights, type the whole name of a service.'};
@@ -223,7 +245,7 @@ new List('sagas', Source.LEADER, {
       key: `${saga.name}/${saga.id}`,
       cells: [
         {text: `${saga.name}/${saga.id}`, action: event => sagaPanel.open([saga.name, saga.id], event.target)},
-        {text: saga.state, style: saga.state === 'waiting' ? 'bad' : ''}, saga.step ?? '',
+        {text: saga.state, style: saga.state === 'waiting' ? 'bad' : ''}, nameCell(saga.step ?? ''),
         new Date(saga.started).toLocaleString(), shortened(saga.error ?? saga.reason ?? ''),
       ],
     }));

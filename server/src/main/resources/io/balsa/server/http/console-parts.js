@@ -1,7 +1,7 @@
 // What is read again and again: the parts of a view with their tables, the counts of the navigation, and the marks of old data.
 /* global NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, abridged, cluster, duration, element, link, number, printable, request, sentence, show,
    showBanner, showCount, user, watchClusterNow */
-/* exported Count, Part */
+/* exported Count, Part, nameCell */
 'use strict';
 
 // A read that takes longer makes its data count as old, also while it is still in flight.
@@ -36,7 +36,7 @@ class Poller {
   #isUnconfirmed = false;
   // Why the last read has failed, if the next one may succeed.
   trouble;
-  // The response to the last read, if the next one would be rejected too.
+  // The response to the last read, if it says that there is nothing to show.
   refusal;
 
   constructor(source, load, intervalMillis) {
@@ -70,16 +70,17 @@ class Poller {
       watchClusterNow();
       return;
     }
-    // Such a response stays the same until the reader does something, and each request would be an entry in the audit log.
-    const isFinal = [400, 401, 403, 404, 414].includes(failure?.status);
-    const isRejected = isFinal && failure.status !== 401;
+    // Such a response stays the same until the reader or their rights change, and each request would be an entry in the audit log.
+    const isFinal = [400, 401, 403, 414].includes(failure?.status);
+    // What does not exist may be created at any time.
+    const isRejected = isFinal && failure.status !== 401 || failure?.status === 404;
     if (isRejected) this.clear();
     if (!failure) {
       this.#isUnconfirmed = this.readsState && !cluster.hasLeader;
       this.#confirmed = this.#isUnconfirmed ? cluster.lastLed : Date.now();
     }
     this.refusal = isRejected ? failure : undefined;
-    this.trouble = failure && !isFinal ? failure.status ? failure.message : NO_RESPONSE : undefined;
+    this.trouble = failure && !isFinal && !isRejected ? failure.status ? failure.message : NO_RESPONSE : undefined;
     if (!isFinal) this.refreshIn(this.#intervalMillis);
     showBanner();
   }
@@ -100,7 +101,7 @@ class Poller {
     if (!this.readsState || !cluster.wasAsked) return undefined;
     const lacksLeader = this.#source === Source.LEADER && !cluster.hasLeader;
     if (cluster.isLoaded && !lacksLeader) return undefined;
-    if (!cluster.responds) return NO_RESPONSE;
+    if (!cluster.responds) return cluster.rejection ?? NO_RESPONSE;
     if (lacksLeader) return 'the node has no leader';
     return `the node's data is not loaded yet${cluster.hasLeader ? '' : ': it needs a leader for that'}`;
   }
@@ -163,7 +164,7 @@ class Part extends Poller {
     super(source, load, REFRESH_MILLIS);
     this.#section = element(id);
     this.#section.querySelector('.marks').append(...['age', 'failure', 'absence', 'note'].map(paragraph));
-    document.addEventListener('viewchange', () => this.refresh());
+    for (const event of ['viewchange', 'rightschange']) document.addEventListener(event, () => this.refresh());
   }
 
   get #isShown() {
@@ -229,7 +230,12 @@ function newRow(key, labels) {
   return row;
 }
 
-function fillCell(cell, {text, style = '', action}) {
+// A cell that is shortened if it is long, like one with an action.
+function nameCell(text) {
+  return {text, isName: true};
+}
+
+function fillCell(cell, {text, style = '', action, isName}) {
   cell.className = typeof text === 'number' ? 'number' : style;
   let target = cell;
   if (action) {
@@ -242,8 +248,9 @@ function fillCell(cell, {text, style = '', action}) {
     target.onclick = action;
   }
   const whole = typeof text === 'number' ? number(text) : style === 'value' ? text : printable(text);
-  // A button leads to the whole name.
-  show(target, action ? abridged(whole) : whole);
-  if (target.textContent !== whole) target.title = whole;
+  // The tooltip and the row's panel have the whole name.
+  show(target, action || isName ? abridged(whole) : whole);
+  if (target.textContent === whole) target.removeAttribute('title');
+  else target.title = whole;
   cell.classList.toggle('long', LONG_WORD.test(target.textContent));
 }

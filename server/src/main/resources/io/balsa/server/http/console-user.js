@@ -1,5 +1,6 @@
 // Who is signed in. The credentials are only in this page's memory, so a reload signs out.
-/* global NO_RESPONSE, Poller, TIMEOUT_MILLIS, element, focusView, printable, refreshAll, request, sentence, show, watchCluster */
+/* global NO_RESPONSE, Poller, TIMEOUT_MILLIS, claimLink, element, focusView, printable, refreshAll, replaceInput, request, sentence, show,
+   watchCluster */
 /* exported askToSignIn, prefixesFor, readUser */
 'use strict';
 
@@ -25,12 +26,17 @@ function prefixesFor(...wanted) {
 
 function setUser({name, rights}) {
   if (name === user.name && JSON.stringify(rights) === JSON.stringify(user.rights)) return;
-  if (user.name !== undefined && name !== user.name) {
+  const isOtherUser = name !== user.name;
+  if (user.name !== undefined && isOtherUser) {
     for (const poller of Poller.all) poller.clear();
     // What was read without a user is no secret, so its draft outlasts the start of authentication.
-    if (user.name !== '') document.dispatchEvent(new Event('userchange'));
+    if (user.name !== '') {
+      scrollBeforeSignIn = 0;
+      document.dispatchEvent(new Event('userchange'));
+    }
   }
   Object.assign(user, {name, rights});
+  if (isOtherUser && name !== '') claimLink();
   show(element('user-name'), printable(name));
   element('user').hidden = name === '';
   document.dispatchEvent(new Event('rightschange'));
@@ -51,6 +57,7 @@ function showSignIn(mustSignIn) {
 
 // The node does not tell a stranger why it rejects credentials, but this page knows that they were valid.
 function whySignedOut(refusal) {
+  if (refusal.anonymous) return 'This cluster has users. Enter your name and password, or a token.';
   if (user.authorization === undefined) return sentence(refusal.message);
   return user.authorization.startsWith('Basic ') ? 'The password has changed, or the user was removed.' : 'The token has expired, or was removed.';
 }
@@ -80,7 +87,7 @@ element('sign-in-form').addEventListener('submit', async event => {
   try {
     const found = await request('/v1/user', {signal: AbortSignal.timeout(TIMEOUT_MILLIS)}, authorization);
     user.authorization = authorization;
-    element('sign-in-secret').value = '';
+    replaceInput('sign-in-secret', '');
     showSignIn(false);
     setUser(found);
     focusView();
@@ -95,5 +102,5 @@ element('sign-in-form').addEventListener('submit', async event => {
   element('sign-in-submit').disabled = false;
 });
 
-// This forgets the credentials and all data. The editor asks first if it has unsaved text.
-element('sign-out').addEventListener('click', () => location.reload());
+// This loads the page again, which forgets the credentials, all data and the link. The editor asks first if it has unsaved text.
+element('sign-out').addEventListener('click', () => location.replace(location.href.split('#')[0]));

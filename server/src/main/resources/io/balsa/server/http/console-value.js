@@ -1,6 +1,6 @@
 // The panel of one key: its value and its earlier revisions.
-/* global NO_GENERATION, Panel, SAGA_PREFIX, Source, bytesOf, cluster, duration, element, hex, isText, mayLeaveDraft, mayWrite, number,
-   previewOf, setDraft, show, showDiff */
+/* global NO_GENERATION, Panel, SAGA_PREFIX, Source, bytesOf, cluster, counted, duration, element, hex, isText, mayLeaveDraft, mayWrite,
+   previewOf, reviewMessages, setDraft, show, showDiff */
 /* exported showWritten */
 'use strict';
 
@@ -30,6 +30,10 @@ class Key {
   seen;
   // The write that the reader prepares; see setDraft.
   draft;
+  // The revision and generation of which the editor's message speaks, without a revision for a key that has no value.
+  subjectOfMessage;
+  // The ids of the elements to scroll into view after the next read, the most important one last.
+  toReveal = [];
   wantedRevisions = REVISIONS_AT_ONCE;
 
   // The name is undefined until a new key is saved.
@@ -139,6 +143,9 @@ const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel)
   key.seen = key.current;
   showSummary(key, chosen);
   showButtons(key);
+  // A read without a leader may be older than the message.
+  if (cluster.hasLeader) reviewMessages(key, key.current ?? {generation: cluster.generation});
+  for (const id of key.toReveal.splice(0)) element(id).scrollIntoView({block: 'nearest'});
 });
 
 // A read without a leader may return a revision that is older than the reader's own write.
@@ -150,7 +157,7 @@ function isOutdated(base, current) {
 // A draft has the value of its key, so it must not reach another user.
 document.addEventListener('userchange', () => {
   keyPanel.reset();
-  if (keyPanel.names.length === 0) keyPanel.close();
+  keyPanel.close();
 });
 
 // Shows the reader's own write at once, so that the next edit starts from it even if reads are slow. A deletion has no revision.
@@ -171,6 +178,8 @@ function startOf({value, valueBase64, truncated}) {
 function select(revision) {
   const key = keyPanel.item;
   key.selected = revision === key.current ? undefined : revision;
+  key.toReveal = ['key-content', 'key-changes', ...key.draft ? [] : ['key-title']];
+  element('key-title').focus({preventScroll: true});
   keyPanel.refresh();
 }
 
@@ -179,24 +188,30 @@ function dumpOf(bytes) {
   for (let offset = 0; offset < Math.min(bytes.length, MAX_DUMP_BYTES); offset += DUMP_LINE_BYTES) {
     lines.push(`${offset.toString(16).padStart(4, '0')}  ${hex(bytes.slice(offset, offset + DUMP_LINE_BYTES))}`);
   }
-  if (bytes.length > MAX_DUMP_BYTES) lines.push(`… Download the value for the other ${number(bytes.length - MAX_DUMP_BYTES)} bytes.`);
+  if (bytes.length > MAX_DUMP_BYTES) lines.push(`… Download the value for the other ${counted(bytes.length - MAX_DUMP_BYTES, 'byte')}.`);
   return lines.join('\n');
 }
 
 function showValue(key, chosen, whole, previous, base) {
   key.shown = chosen;
   key.shownBase = base;
-  element('key-value').hidden = !whole?.valueBytes;
+  element('key-content').hidden = !whole?.valueBytes;
   show(element('key-value'), !whole ? '' : isText(whole) ? whole.value : dumpOf(bytesOf(whole)));
   const hasDiff = Boolean(whole && previous && isText(whole) && isText(previous));
   element('key-changes').hidden = !hasDiff;
+  // A reader with a conflict or an earlier revision looks for the changes, which a long value would push off the screen.
+  const order = base || key.selected ? ['key-changes', 'key-content'] : ['key-content', 'key-changes'];
+  const [first, second] = order.map(element);
+  if (first.nextElementSibling !== second) second.before(first);
   if (hasDiff) {
     const range = previous.generation === whole.generation ? `from revision ${previous.revision} to ${whole.revision}`
       : `from the cluster's former data to revision ${whole.revision}`;
     show(element('key-diff-title'), `Changes ${base ? 'since you began to edit, ' : ''}${range}`);
-    showDiff(element('key-diff'), previous.value, whole.value);
+    showDiff(element('key-diff'), element('key-diff-rest'), previous.value, whole.value);
   } else {
     element('key-diff').replaceChildren();
+    show(element('key-diff-title'), '');
+    element('key-diff-rest').onclick = null;
   }
 }
 
@@ -207,7 +222,7 @@ function showSummary(key, chosen) {
   }
   const isCurrent = chosen === key.current;
   show(element('key-summary'), [
-    `${isCurrent ? 'Revision' : 'Earlier revision'} ${chosen.revision}, ${number(chosen.valueBytes)} bytes.`,
+    `${isCurrent ? 'Revision' : 'Earlier revision'} ${chosen.revision}, ${counted(chosen.valueBytes, 'byte')}.`,
     chosen.truncated ? 'This node no longer has its value.' : obstacleToEditing(key),
     isCurrent && chosen.remainingMillis !== undefined && `It expires in ${duration(chosen.remainingMillis)}, also if you edit it.`,
   ].filter(Boolean).join(' '));

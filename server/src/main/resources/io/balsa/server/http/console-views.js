@@ -1,6 +1,6 @@
 // The views, the navigation between them, and the link to what is on the page.
-/* global element, show */
-/* exported showCount */
+/* global element, show, user */
+/* exported claimLink, showCount */
 'use strict';
 
 // A parameter of a link is named after a section, as in "locks" or "locks.only", and belongs to the view with that section.
@@ -15,11 +15,11 @@ const link = {
   set(name, values) {
     link.parameters = [...link.parameters.filter(([other]) => other !== name), ...values.map(value => [name, value])];
     // Browsers ignore a page that changes its URL too often, and each keystroke in a filter sets several parameters.
-    if (location.hash !== fragmentOf(link.view)) history.replaceState(null, '', fragmentOf(link.view));
+    if (location.hash !== fragmentOf(link.view)) history.replaceState(history.state, '', fragmentOf(link.view));
     showNavigation();
   },
   // Lets the browser's Back button return to the current link.
-  remember: () => history.pushState(null, '', fragmentOf(link.view)),
+  remember: () => history.pushState(history.state, '', fragmentOf(link.view)),
   // Calls a function when the page has loaded, and when the reader changes the URL.
   follow: action => document.addEventListener('linkchange', action),
 };
@@ -43,8 +43,22 @@ function focusView() {
   document.querySelector('[data-view]:not([hidden]) > section:not([hidden]) > h2').focus({preventScroll: true});
 }
 
+// An entry of the tab's history belongs to the first user who has it open, and leads any other to the overview. A pasted link is a new entry.
+function claimEntry() {
+  if (!user.name) return;
+  const owner = history.state?.user ?? user.name;
+  history.replaceState({user: user.name}, '', owner === user.name ? undefined : '#overview');
+}
+
+// Called once the user is known. Nothing stays of what another user had open in this tab, be it before a reload.
+function claimLink() {
+  if ((history.state?.user ?? user.name) !== user.name) link.parameters = [];
+  followLink();
+}
+
 // The last parameter chooses the view. The views that the link does not name stay as they are.
 function followLink() {
+  claimEntry();
   const parameters = [...new URLSearchParams(location.hash.slice(1))].filter(([name]) => viewOf(name));
   const before = link.view;
   link.view = viewOf(parameters.at(-1)?.[0] ?? 'overview');

@@ -1,7 +1,7 @@
 // What all parts of the console share: texts and requests. Texts of users are set as text, never as HTML.
 /* global askToSignIn, user */
-/* exported CONTROL_CHARACTERS, NO_GENERATION, NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, TYPING_MILLIS, abridged, duration, element,
-   number, pathOf, printable, request, sentence, shortened, show */
+/* exported CONTROL_CHARACTERS, NO_GENERATION, NO_RESPONSE, REFRESH_MILLIS, TIMEOUT_MILLIS, TYPING_MILLIS, abridged, counted, duration,
+   element, number, pathOf, printable, replaceInput, request, sentence, shortened, show */
 'use strict';
 
 const REFRESH_MILLIS = 2000;
@@ -14,6 +14,7 @@ const CONTROL_CHARACTERS = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/;
 
 const element = id => document.getElementById(id);
 const number = value => value.toLocaleString('en');
+const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 function duration(millis) {
   if (millis < 1000) return `${millis} ms`;
@@ -36,6 +37,11 @@ function show(target, text) {
   // An unchanged text stays, so that a reader can select it, and a screen reader does not repeat it.
   if (target.textContent !== text) target.textContent = text;
   if (target.matches('.failure, .advice, .age, .absence, .count')) target.hidden = text === '';
+}
+
+// Setting the value would keep the input's undo history, which has the text of another key, and perhaps of another user.
+function replaceInput(id, value) {
+  element(id).replaceWith(Object.assign(element(id).cloneNode(), {value}));
 }
 
 function sentence(text) {

@@ -245,7 +245,120 @@ class ConsoleKeysTest {
         assertThat(browser.text("#key-diff").lines().limit(2))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("unchanged lines may be shown as replaced"),
-                        line -> assertThat(line).contains("Changed lines not shown: 4,000."));
+                        line -> assertThat(line).contains("Not shown: 4,000 changed lines."));
+
+        browser.click("#key", "Show the rest");
+        assertThat(changedLines()).hasSize(6_000).endsWith("+ line 1");
+        assertThat(browser.text("#key-changes")).doesNotContain("Not shown", "Show the rest");
+    }
+
+    @Test
+    void onlyChangedLinesCountForTheLimitOfADiff() {
+        values.put("scattered/key", numberedLines(10_000, i -> "line " + i));
+        values.put("scattered/key", numberedLines(10_000, i -> (i % 10 == 0 ? "changed " : "line ") + i));
+        open("scattered/", "key");
+        assertThat(changedLines()).hasSize(2_000);
+        assertThat(browser.text("#key-changes")).doesNotContain("Not shown", "Show the rest");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1280, 720, 10", "1280, 720, 60", "360, 700, 10", "360, 700, 60"})
+    void theChangesOfAConflictOrOfAnEarlierRevisionComeIntoView(int width, int height, int lines) {
+        String name = "view/" + width + "-" + lines;
+        values.put(name, numberedLines(lines, i -> "first " + i));
+        long second = values.put(name, numberedLines(lines, i -> "second " + i));
+        browser.resize(width, height);
+        try {
+            open("view/", width + "-" + lines);
+            edit("mine");
+            values.put(name, numberedLines(lines, i -> "third " + i));
+            browser.click("#key", "Save");
+            browser.awaitAll("#key-problem", "Nothing was saved");
+            browser.awaitAll("#key-diff-title", "since you began");
+            awaitInView("#key-warning", "#key-changes");
+
+            browser.run("window.confirm = () => true");
+            browser.click("#key", "Cancel");
+            browser.run("document.querySelector('#key table').scrollIntoView()");
+            browser.click("#key tbody", Long.toString(second));
+            browser.awaitText("#key-edit", "Restore…"::equals);
+            awaitInView("#key-edit", "#key-changes");
+        } finally {
+            browser.resize(1280, 8_000);
+        }
+    }
+
+    /** Each element is on the screen, and not behind the navigation. */
+    private static void awaitInView(String... selectors) {
+        for (String selector : selectors) {
+            Awaitility.await(selector).atMost(JarProcess.PATIENCE).until(() -> browser.isInView(selector));
+            assertThat(browser.run("const box = selector => document.querySelector(selector).getBoundingClientRect();"
+                            + " return box('" + selector + "').top >= box('#top').bottom"))
+                    .as(selector)
+                    .isEqualTo(true);
+        }
+    }
+
+    @Test
+    void aMessageGoesWhenItsKeyChangesAgain() {
+        values.put("message/key", "first");
+        open("message/", "key");
+        browser.click("#key", "Delete…");
+        browser.click("#key", "Delete this key");
+        browser.awaitAll("#key-status", "The key is deleted.");
+        values.put("message/key", "second");
+        browser.awaitText("#key-value", "second"::equals);
+        assertThat(browser.text("#key")).doesNotContain("deleted");
+
+        edit("third");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key tbody", "third");
+        assertThat(browser.text("#key-status")).startsWith("The value is stored");
+        values.delete("message/key");
+        browser.awaitAll("#key-summary", "The key has no value.");
+        assertThat(browser.text("#key")).doesNotContain("stored");
+
+        values.put("message/key", "fourth");
+        browser.click("#key", "Delete…");
+        values.put("message/key", "fifth");
+        browser.click("#key", "Delete this key");
+        browser.awaitText("#key-value", "fifth"::equals);
+        browser.awaitAll("#key-problem", "Nothing was deleted");
+        values.put("message/key", "sixth");
+        browser.awaitText("#key-value", "sixth"::equals);
+        assertThat(browser.text("#key")).doesNotContain("Nothing was deleted");
+    }
+
+    @Test
+    void aConflictAndItsOverrideGoWhenTheKeyChangesAgain() {
+        values.put("recreated/key", "first");
+        open("recreated/", "key");
+        edit("mine");
+        values.delete("recreated/key");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-warning", "the key was deleted meanwhile", "Create it again");
+        long revision = values.put("recreated/key", "theirs");
+        browser.awaitAll("#key-problem", "The key has changed again: revision " + revision + " is shown below");
+        assertThat(browser.text("#key")).doesNotContain("deleted", "Create it again", "Overwrite");
+
+        browser.click("#key", "Save");
+        browser.click("#key", "Overwrite revision " + revision);
+        browser.awaitText("#key-value", "mine"::equals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"saga/, sagas", "partition/, partition groups"})
+    void aNewKeyAmongBalsasOwnRecordsNeedsConsent(String prefix, String owner) {
+        browser.click("#keys", "New key");
+        browser.fill("#key-new-name", prefix + "mine");
+        browser.fill("#key-text", "x");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-problem", "Nothing was saved: Balsa keeps its records of " + owner);
+        assertThat(values.get(prefix + "mine")).isEmpty();
+        browser.click("#key", "Create it under " + prefix);
+        browser.awaitAll("#key-summary", ", 1 byte.");
+        assertThat(stored(prefix + "mine").text()).isEqualTo("x");
+        values.delete(prefix + "mine");
     }
 
     /** Compares all pairs of texts of up to five lines from three letters with the textbook's recursion. */

@@ -1,6 +1,7 @@
 package io.balsa.server.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.tls.TlsOptions;
@@ -155,12 +156,107 @@ class ConsoleOfUsersTest {
             application.users().remove("leaver");
             signIn("reader", "secret");
             browser.awaitAll("#user", "Signed in as reader");
-            browser.awaitAll("#keys .note", "You may see only");
+            browser.navigate("#to-keys");
+            browser.awaitAll("#keys tbody", "settings/");
             assertThat(browser.value("#key-text")).isEmpty();
             assertThat(browser.run("return document.body.textContent"))
                     .asString()
                     .doesNotContain("hidden", "classified");
             assertThat(browser.text("main")).doesNotContain("Save", "was refused");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"signs out", "reloads", "is removed"})
+    @SuppressWarnings("try")
+    void theNextUserOfATabStartsAtTheOverviewAndFindsNoNameOfTheFormer(String departure) {
+        String former = "former-" + departure.replace(' ', '-');
+        application.users().add(former, Optional.of("secret"), Set.of(Users.ADMIN), false);
+        try (Monitoring port = visit(former, true)) {
+            browser.navigate("#to-locks");
+            browser.fill("#locks-prefix", "secrets/typed");
+            browser.run("location.hash = 'lock=secrets/lock&locks=secrets/typed'");
+            browser.awaitAll("#lock", "The lock is free.");
+            browser.navigate("#to-keys");
+            browser.click("#keys", "secrets/");
+            browser.click("#keys", "key");
+            browser.awaitText("#key-value", "hidden"::equals);
+            switch (departure) {
+                case "signs out" -> browser.click("#user", "Sign out");
+                case "reloads" -> browser.reload();
+                default -> application.users().remove(former);
+            }
+            signIn("reader", "secret");
+            browser.awaitAll("#user", "Signed in as reader");
+            assertThat(browser.text("main")).startsWith("Health");
+            assertNoTraceOfSecrets();
+
+            browser.navigate("#to-locks");
+            browser.run("document.querySelector('#locks-prefix').focus(); document.execCommand('undo');"
+                    + " document.execCommand('redo')");
+            assertNoTraceOfSecrets();
+
+            // This entry of the tab's history had the folder.
+            browser.run("window.hasGoneBack = false; addEventListener('popstate', () => hasGoneBack = true);"
+                    + " history.go(-2)");
+            await().atMost(JarProcess.PATIENCE).ignoreExceptions().until(() ->
+                    (Boolean) browser.run("return hasGoneBack"));
+            browser.awaitText("main", text -> text.startsWith("Health"));
+            assertNoTraceOfSecrets();
+        }
+    }
+
+    private static void assertNoTraceOfSecrets() {
+        assertThat(browser.run("return location.href + document.body.outerHTML"
+                        + " + [...document.querySelectorAll('input')].map(input => input.value)"))
+                .asString()
+                .doesNotContain("secrets", ">hidden<");
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void aUserWhoReloadsOrFollowsALinkGetsThatKey() {
+        try (Monitoring port = visit("root", true)) {
+            browser.click("#keys", "secrets/");
+            browser.click("#keys", "key");
+            browser.reload();
+            signIn("root", "secret");
+            browser.awaitText("#key-value", "hidden"::equals);
+
+            browser.click("#user", "Sign out");
+            browser.awaitText(
+                    "#sign-in-reason", "This cluster has users. Enter your name and password, or a token."::equals);
+            browser.run("location.hash = 'key=settings/theme'");
+            signIn("reader", "secret");
+            browser.awaitText("#key-value", "dark"::equals);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void aPermissionThatIsGrantedEndsItsMessages() {
+        Users users = application.users();
+        users.addRole("growing", List.of(new Grant(Right.WRITE, "own/")));
+        users.add("learner", Optional.of("secret"), Set.of("growing"), false);
+        application.keyValues().put("granted/key", "visible");
+        try (Monitoring port = visit("learner", true)) {
+            browser.awaitAll("#user", "learner");
+            browser.run("location.hash = 'key=granted/key'");
+            browser.awaitAll("#key .absence", "may not");
+            users.grantRights("growing", List.of(new Grant(Right.READ, "granted/")));
+            browser.awaitText("#key-value", "visible"::equals);
+            assertThat(browser.text("#key")).doesNotContain("may not");
+
+            browser.click("#keys", "New key");
+            browser.fill("#key-new-name", "granted/new");
+            browser.fill("#key-text", "mine");
+            browser.click("#key", "Save");
+            browser.awaitAll("#key-problem", "may not write");
+            users.grantRights("growing", List.of(new Grant(Right.WRITE, "granted/")));
+            browser.awaitAll("#key-status", "You have the permission now");
+            assertThat(browser.text("#key")).doesNotContain("may not");
+            browser.click("#key", "Save");
+            browser.awaitText("#key-value", "mine"::equals);
         }
     }
 
@@ -175,6 +271,7 @@ class ConsoleOfUsersTest {
             browser.fill("#key-text", "classified");
             application.users().remove("predecessor");
             signIn("editor", "secret");
+            browser.navigate("#to-keys");
             browser.click("#keys", "New key");
             browser.fill("#key-text", "mine");
             for (int step = 0; step < 3; step++) {

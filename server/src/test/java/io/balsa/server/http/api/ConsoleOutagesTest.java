@@ -128,6 +128,26 @@ class ConsoleOutagesTest {
         assertStored("changed");
     }
 
+    @Test
+    void onlyTheLeaderKnowsForHowLongItHasLed() {
+        cluster.stop(followers.get(0));
+        cluster.start(followers.get(0));
+        visit(followers.get(0), "");
+        browser.awaitText("#summary", (leader + " leads")::equals);
+        assertThat(browser.text("#details")).startsWith("for at least ");
+        browser.navigate("#to-leaders");
+        browser.awaitAll("#leaders tbody", leader + "\t", "\tat least ");
+
+        try (Monitoring own = HttpPorts.open(cluster.node(leader), directory)) {
+            browser.visit(pageOf(own) + "#leaders");
+            browser.awaitAll("#leaders tbody", leader + "\t");
+            assertThat(browser.text("#details") + browser.text("#leaders tbody tr"))
+                    .startsWith("for ")
+                    .doesNotContain("at least");
+            browser.visit("about:blank");
+        }
+    }
+
     private static void save(String text) {
         browser.click("#key", "Edit");
         browser.fill("#key-text", text);

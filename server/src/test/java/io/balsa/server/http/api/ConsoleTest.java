@@ -187,6 +187,45 @@ class ConsoleTest {
 
     @Test
     @Tag("full")
+    void aLockShowsItsModeAndASemaphoreItsPermits() {
+        try (Session first = node.openSession(SessionOptions.defaults());
+                Session second = node.openSession(SessionOptions.defaults());
+                Session waiter = node.openSession(SessionOptions.defaults())) {
+            first.locks().acquire(LockRequest.permits("mode-pool", 3, 5, MINUTE));
+            second.locks().acquire(LockRequest.permits("mode-pool", 1, 5, MINUTE));
+            Object unused = waiter.locks()
+                    .acquireAsync(LockRequest.permits("mode-pool", 2, 5, MINUTE).waiting(MINUTE));
+            first.locks().acquire(LockRequest.shared("mode-read", MINUTE));
+            first.locks().acquire(LockRequest.exclusive("mode-write", MINUTE));
+            unused = waiter.locks()
+                    .acquireAsync(LockRequest.shared("mode-write", MINUTE).waiting(MINUTE));
+
+            browser.navigate("#to-locks");
+            browser.fill("#locks-prefix", "mode-");
+            browser.awaitAll("#locks tbody", "semaphore, 4 of 5 permits taken", "\tshared", "\texclusive");
+            browser.click("#locks", "mode-pool");
+            browser.awaitAll("#lock", "4 of 5 permits", "holds 3 permits", "holds 1 permit\t", "waits for 2 permits");
+            browser.click("#locks", "mode-read");
+            browser.awaitAll("#lock", "Mode: shared.", "shares it");
+            browser.click("#locks", "mode-write");
+            browser.awaitAll("#lock", "Mode: exclusive.", "holds it", "waits to share it");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void thePanelOfWhatDoesNotExistShowsItOnceItIsCreated() {
+        browser.visit(pageOf(monitoring) + "#group=later");
+        browser.awaitAll("#group", "There is no partition group 'later'");
+        try (Partitions later = Partitions.of(session, "later", 1).join(partition -> {})) {
+            browser.awaitAll("#group", later.instanceId());
+            assertThat(browser.text("#group")).doesNotContain("There is no");
+        }
+        assertThat(browser.messages()).allMatch(message -> message.contains("/v1/partition?name=later"));
+    }
+
+    @Test
+    @Tag("full")
     void anInstanceShowsItsMetadataWeightAndWhyItsCheckFails() {
         long index = session.services()
                 .register(ServiceInstance.of("checked", "c1", "127.0.0.1", 1)
@@ -383,7 +422,8 @@ class ConsoleTest {
         browser.resize(760, 20_000);
         browser.navigate("#to-services");
         browser.fill("#services-prefix", "wide-");
-        browser.awaitText("#services tbody", text -> text.startsWith(name));
+        browser.awaitText(
+                "#services tbody", text -> text.startsWith(name.substring(0, 50) + "…" + "x".repeat(50) + "\t"));
         assertThat(browser.run("return [...document.querySelector('#services tbody tr').cells]"
                         + ".slice(2).filter(cell => {"
                         + " const range = new Range(); range.selectNodeContents(cell);"

@@ -102,6 +102,8 @@ class ConsoleViewsTest {
         "#locks, #locks, job-100",
         "#locks=job-4, #locks, job-400",
         "#locks.only=attention, #locks, job-555",
+        "#locks.page=4, #locks, job-400",
+        "#locks.page=99, #locks, job-500",
         "#lock=job-599, #lock, holds it",
         "#services.only=attention, #services, ill-0",
         "#instance=shop&instance=well, #instance, 10.0.0.9:1",
@@ -132,7 +134,10 @@ class ConsoleViewsTest {
 
         browser.reload();
         browser.awaitAll("#locks", "Page 3.", "job-300");
-        browser.click("#locks", "First page");
+        browser.click("#locks", "Previous page");
+        browser.awaitAll("#locks", "Page 2.", "job-200");
+        assertThat(browser.run("return location.hash")).isEqualTo("#locks.page=2&locks.after=job-199");
+        browser.click("#locks", "Previous page");
         browser.awaitAll("#locks", "Page 1.", "job-100");
     }
 

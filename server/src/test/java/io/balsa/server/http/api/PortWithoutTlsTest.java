@@ -8,6 +8,8 @@ import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.Browser;
 import io.balsa.server.support.HttpApiClient;
+import io.balsa.server.support.OneNode;
+import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +48,12 @@ class PortWithoutTlsTest {
 
     @Test
     void theConsoleSaysWhyItShowsNoValues() {
-        try (Browser browser = Browser.start(directory)) {
+        try (Browser browser = Browser.start(directory);
+                CoordinationNode node = OneNode.builder().start()) {
             browser.resize(1280, 20_000);
             browser.visit("http://" + port.addresses().get(0) + "/#keys");
+            browser.awaitAll("#keys .absence", "Nothing is shown, since the node is starting");
+            port.show(node);
             browser.awaitText(
                     "#keys .failure", text -> text.startsWith("This could not be read: this port has no TLS"));
         }

@@ -82,7 +82,7 @@ final class ConsoleScreenshot {
                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
                 "--hide-scrollbars",
                 "--user-data-dir=" + work.resolve("profile"),
-                "--window-size=1000,528",
+                "--window-size=1000,556",
                 "--virtual-time-budget=5000",
                 "--screenshot=" + file,
                 "http://" + console + "/#lock=jobs/nightly-report");

@@ -73,4 +73,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- The parent turns these off for older code. The later argument wins. -->
+              <compilerArgs combine.children="append">
+                <arg>-Xep:AvoidValueSetter:WARN</arg>
+                <arg>-Xep:BoxingComparator:WARN</arg>
+                <arg>-Xep:ExposedPrivateType:WARN</arg>
+                <arg>-Xep:IfChainToSwitch:WARN</arg>
+                <arg>-Xep:ListRemoveAmbiguous:WARN</arg>
+                <arg>-Xep:MixedMutabilityReturnType:WARN</arg>
+                <arg>-Xep:NotJavadoc:WARN</arg>
+                <arg>-Xep:RefactorSwitch:WARN</arg>
+                <arg>-Xep:ReferenceEquality:WARN</arg>
+                <arg>-Xep:UnnamedVariable:WARN</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,18 +16,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs README's programs, and the script that draws its diagram. */
 class ReadmeIT {
-    private static final String DEV_ADDRESS = "localhost:7201";
+    private static final String NODE_ADDRESSES = "localhost:7201,localhost:7202,localhost:7203";
     private static final String TRIAL_ADDRESS = "localhost:7111";
 
     @TempDir
     private Path directory;
 
     @Test
-    void theQuickStartHoldsALockWithOnlyTheJar() throws Exception {
+    void theQuickStartHoldsALockWithOnlyTheJarWhileTheFirstNodeIsStopped() throws Exception {
         String program = javaBlockWith("class FirstLock");
-        assertThat(program).contains(DEV_ADDRESS);
-        try (LocalCluster cluster = LocalCluster.start(1)) {
-            assertThat(outputOf("FirstLock.java", program.replace(DEV_ADDRESS, cluster.clientAddresses())))
+        assertThat(program).contains(NODE_ADDRESSES);
+        try (LocalCluster cluster = LocalCluster.start(3)) {
+            cluster.stop(cluster.ids().getFirst());
+            assertThat(outputOf("FirstLock.java", program.replace(NODE_ADDRESSES, cluster.clientAddresses())))
                     .containsPattern("^I hold token \\d+\\.");
         }
     }

@@ -245,7 +245,7 @@ public final class ThreadTimer implements Timer {
                     isWorking = true;
                     return due;
                 }
-                wakeTick = wheel.nextTick();
+                wakeTick = wheel.nextDueTick();
                 if (wakeTick == TimerWheel.NEVER && isIdle) {
                     break;
                 }

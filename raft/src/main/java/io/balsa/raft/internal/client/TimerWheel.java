@@ -19,6 +19,8 @@ final class TimerWheel {
     /** Enough levels for every possible tick. */
     private static final int LEVELS = (Long.SIZE + DIGIT_BITS - 1) / DIGIT_BITS;
 
+    private static final int MAX_SEARCHED = 8;
+
     private final Node[] firsts = new Node[LEVELS * SLOTS];
     private final Node[] lasts = new Node[LEVELS * SLOTS];
     /** For each level, one bit for each slot that holds tasks. All of these slots are in the future. */
@@ -113,6 +115,23 @@ final class TimerWheel {
     }
 
     /**
+     * A tick before which no task is due. It is exact if the next slot has few tasks, so the timer of an idle client
+     * does not wake only to move them to a lower level.
+     */
+    long nextDueTick() {
+        long next = nextTick();
+        if (next == NEVER) {
+            return NEVER;
+        }
+        long due = NEVER;
+        Node node = firsts[placeOf(next)];
+        for (int seen = 0; node != null && seen < MAX_SEARCHED; seen++, node = node.next) {
+            due = Math.min(due, node.tick);
+        }
+        return node == null ? due : next;
+    }
+
+    /**
      * Advances the clock.
      *
      * @param newTick the new current tick; not before the last one
@@ -144,17 +163,22 @@ final class TimerWheel {
         return firstDue;
     }
 
-    /** Removes the tasks of the next slot, which is in the lowest level that holds any, and returns the first of them. */
-    private Node takeSlotOf(long next) {
+    /** The place of the next slot, which is in the lowest level that holds any tasks. */
+    private int placeOf(long next) {
         int level = 0;
         while (occupied[level] == 0) {
             level++;
         }
-        int slot = (int) (next >>> (level * DIGIT_BITS)) & (SLOTS - 1);
-        occupied[level] &= ~(1L << slot);
-        Node first = firsts[level * SLOTS + slot];
-        firsts[level * SLOTS + slot] = null;
-        lasts[level * SLOTS + slot] = null;
+        return level * SLOTS + ((int) (next >>> (level * DIGIT_BITS)) & (SLOTS - 1));
+    }
+
+    /** Removes the tasks of the next slot, and returns the first of them. */
+    private Node takeSlotOf(long next) {
+        int place = placeOf(next);
+        occupied[place / SLOTS] &= ~(1L << place % SLOTS);
+        Node first = firsts[place];
+        firsts[place] = null;
+        lasts[place] = null;
         return first;
     }
 

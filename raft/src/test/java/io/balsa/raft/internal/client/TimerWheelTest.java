@@ -46,6 +46,21 @@ class TimerWheelTest {
     }
 
     @Test
+    void aTimerWithFewTasksSleepsUntilTheFirstIsDue() {
+        assertThat(wheel.nextDueTick()).isEqualTo(TimerWheel.NEVER);
+        add(5_300, 1);
+        add(5_001, 2);
+        add(9_000, 3);
+        assertThat(wheel.nextDueTick()).isEqualTo(5_001);
+
+        for (int task = 0; task < 100; task++) {
+            add(5_200, task);
+        }
+        add(4_500, 4);
+        assertThat(wheel.nextDueTick()).isBetween(1L, 4_500L);
+    }
+
+    @Test
     void dueTasksAreOrderedByTickAndThenByTheirAddition() {
         add(5_000, 4);
         add(70, 2);
@@ -131,6 +146,7 @@ class TimerWheelTest {
             assertThat(wheel.nextTick())
                     .as("seed %d, step %d", seed, step)
                     .isBetween(Math.min(now, earliest), earliest);
+            assertThat(wheel.nextDueTick()).as("seed %d, step %d", seed, step).isBetween(wheel.nextTick(), earliest);
             if (list.size() > 200) {
                 list.forEach(task -> wheel.remove(task.node()));
                 list.clear();

@@ -29,7 +29,8 @@ public interface RaftService {
 
     /**
      * Takes back a request that still waits for a connection. Its response is then {@link ClientResponse.Unavailable}, and
-     * is there when this method returns. Does nothing if the request may have been sent: its response may still come.
+     * is there when this method returns. If the request may have been sent, its response may still come, but the service
+     * opens no other connection for its sake.
      *
      * @param submitted the future that {@link #submit} returned
      */

@@ -32,6 +32,9 @@ public final class PendingRequest extends ProgressFuture {
     private boolean sent;
 
     private boolean withdrawn;
+    /** Whether the caller has tried to withdraw it, and so no longer counts on its response. */
+    private volatile boolean isGivenUp;
+
     private String group = "";
     private long endNanos;
     private Copy copy = Copy.NONE;
@@ -138,8 +141,13 @@ public final class PendingRequest extends ProgressFuture {
 
     /** Called on any thread. False if the request may have been sent. */
     synchronized boolean withdraw() {
+        isGivenUp = true;
         withdrawn = !sent;
         return withdrawn;
+    }
+
+    boolean isGivenUp() {
+        return isGivenUp;
     }
 
     void addTo(FrameBatch batch) {

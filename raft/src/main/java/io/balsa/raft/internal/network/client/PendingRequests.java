@@ -65,6 +65,16 @@ final class PendingRequests {
         return requests.isEmpty();
     }
 
+    /** Whether a caller still counts on a response. */
+    boolean isAnyAwaited() {
+        for (PendingRequest request : requests.values()) {
+            if (!request.isGivenUp()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The upkeep that a spare connection should carry too. A flood usually has none, and is not searched then. */
     List<PendingRequest> toCopy() {
         return upkeepCount == 0 ? List.of() : inOrder(PendingRequest::mayBeCopied);

@@ -477,9 +477,9 @@ public final class ServerLink implements RaftService {
 
     private void tendSpare(long now, boolean isSilent) {
         if (spare == null) {
-            // A link without requests takes no second connection from the server's limit.
+            // A spare costs both sides a handshake, which is wasted once the calls have moved to another server.
             boolean isNeeded = isSilent
-                    ? !pending.isEmpty()
+                    ? pending.isAnyAwaited()
                     : slowTicks >= SLOW_TICKS && !pending.toCopy().isEmpty();
             if (isNeeded && now - spareRetryNanos >= 0) {
                 spare = new Lane(true);

@@ -283,6 +283,20 @@ class ServerLinkTest {
     }
 
     @Test
+    void aSilentServerGetsNoSpareOnceItsCallsHaveLeft() {
+        var command = send(command(1));
+        isServerPaused = true;
+        loop.run(1_000);
+        link.takeBack(command);
+        loop.run(5_000);
+        assertThat(connections).hasSize(1);
+
+        park();
+        loop.run(500);
+        assertThat(connections).hasSize(2);
+    }
+
+    @Test
     void aPauseOfTheClientIsNoSilenceOfTheServer() {
         var parked = park();
         first().isMute = true;

@@ -60,6 +60,8 @@ public final class Endpoints {
 
     /** The servers to which {@link StandbyLinks} has no open connection. Each could cost a call a timeout. */
     private final Set<String> unconnected = new HashSet<>();
+    /** The servers to which it has one. A client without standby connections has nothing in either set. */
+    private final Set<String> loggedIn = new HashSet<>();
 
     private boolean closed;
     /** Read by any thread. */
@@ -122,6 +124,7 @@ public final class Endpoints {
         silent.remove(address);
         unverified.remove(address);
         unconnected.remove(address);
+        loggedIn.remove(address);
         close(connected.remove(address));
     }
 
@@ -129,9 +132,25 @@ public final class Endpoints {
     void setConnected(String address, boolean isConnected) {
         if (isConnected) {
             unconnected.remove(address);
+            loggedIn.add(address);
         } else {
             unconnected.add(address);
+            loggedIn.remove(address);
         }
+    }
+
+    /** Whether a request to a server would first have to connect, although the client has other connections. */
+    boolean isDisconnectedFrom(String address) {
+        return unconnected.contains(address) && !loggedIn.isEmpty();
+    }
+
+    /** Whether the client is logged in at a server, over a connection that shows no sign of trouble. */
+    boolean hasStandbyAt(String address) {
+        RaftService service = connected.get(address);
+        return service != null
+                && loggedIn.contains(address)
+                && !silent.containsKey(address)
+                && service.linkStatus().problem().isEmpty();
     }
 
     /** Notes any response of a server. */

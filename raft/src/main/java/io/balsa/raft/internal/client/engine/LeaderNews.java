@@ -103,6 +103,11 @@ final class LeaderNews {
         due.clear();
     }
 
+    /** Whether a server will report the next leader by itself. */
+    boolean isSubscribedAt(String server) {
+        return subscribed.contains(server);
+    }
+
     /** Asks a server that still names a silent leader, or none. */
     void subscribeAt(String server, Optional<LeaderHint> outgoing) {
         ask(new Question(server, outgoing.map(LeaderHint::id), false));
@@ -131,11 +136,13 @@ final class LeaderNews {
         if (!isElected && !(question.isHandingOver() && news instanceof ClientResponse.Unavailable)) {
             return;
         }
+        String leader = server;
         if (news instanceof ClientResponse.NotLeader notLeader) {
             lastNamed = notLeader.leader().map(LeaderHint::id);
+            leader = notLeader.leader().map(LeaderHint::clientAddress).orElse("");
         }
         if (isElected) {
-            watch.elected(server);
+            watch.elected(server, leader);
         }
         dispatcher.pending().copy().forEach(call -> call.wake(server, news));
     }

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
  * with the same names. So the client first asks that address for its status, and uses it only if the process there is the one that the hint
  * names. Otherwise, or if that takes too long, the follower forwards, and the client goes on probing in the background.
  *
+ * <p>An address at which the client is logged in already needs no probe.
+ *
  * <p>Commands wait while the route changes, and are then sent in the order of their calls. Owned by the loop.
  */
 final class LeaderRoute {
@@ -96,6 +98,12 @@ final class LeaderRoute {
             // To probe it again would only delay the call again.
             isForwarding |= endpoints.leader().isEmpty();
             endpoints.perhapsLeader(from);
+            call.attemptLeader();
+            return;
+        }
+        if (!hint.clientAddress().equals(from) && endpoints.hasStandbyAt(hint.clientAddress())) {
+            // A probe would be late at a busy leader, and forwarding would then cost that a handshake per client.
+            endpoints.leader(hint.clientAddress());
             call.attemptLeader();
             return;
         }

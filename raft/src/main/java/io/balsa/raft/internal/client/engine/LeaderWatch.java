@@ -4,7 +4,9 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -12,7 +14,8 @@ import java.util.function.Consumer;
  * Notices that the leader does not respond, and asks other servers whether there is a new leader. If the process of a leader
  * is stopped, its connections stay open. So without this check, clients would notice it only when their attempts time out.
  *
- * <p>A call is sent again only to a server that itself reports that it leads, and only if it may be repeated. Owned by the loop.
+ * <p>A call is sent again only if it may be repeated. The new leader must itself report that it leads, unless the
+ * client is logged in there already. Owned by the loop.
  */
 final class LeaderWatch {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -30,6 +33,9 @@ final class LeaderWatch {
 
     private final Dispatcher dispatcher;
     private final Endpoints endpoints;
+
+    /** The servers that were asked for their status, and have not responded yet. */
+    private final Set<String> unanswered = new HashSet<>();
 
     /** Null while it does not tick. */
     private Runnable cancelTick;
@@ -56,6 +62,7 @@ final class LeaderWatch {
 
     /** Stops the ticks. */
     void reset() {
+        unanswered.clear();
         if (cancelTick != null) {
             cancelTick.run();
             cancelTick = null;
@@ -98,14 +105,31 @@ final class LeaderWatch {
 
     private void askAnother(String silent) {
         List<String> others = endpoints.others(silent);
-        if (!others.isEmpty()) {
-            askForSuccessor(silent, others.get(silentTicks % others.size()));
+        if (others.isEmpty()) {
+            return;
+        }
+        String next = others.get(silentTicks % others.size());
+        // With many clients, repeated questions would slow down the servers during their election.
+        boolean willReport =
+                unanswered.contains(next) || dispatcher.leaderNews().isSubscribedAt(next);
+        if (!willReport || silentTicks >= EAGER_TICKS) {
+            askForSuccessor(silent, next);
         }
     }
 
-    /** Called when a server has reported a new leader. If the last one is silent, its calls need not wait for the next tick. */
-    void elected(String reporter) {
-        if (silentTicks > 0 && !reporter.equals(lastLeader) && isAwaited(lastLeader, true)) {
+    /**
+     * Called when a server has reported a new leader. If the last one is silent, its calls need not wait for the next
+     * tick.
+     *
+     * @param named the new leader's address; empty if it is unknown
+     */
+    void elected(String reporter, String named) {
+        if (silentTicks == 0 || reporter.equals(lastLeader) || !isAwaited(lastLeader, true)) {
+            return;
+        }
+        if (!named.equals(lastLeader) && endpoints.hasStandbyAt(named)) {
+            moveCalls(lastLeader, named);
+        } else {
             askForSuccessor(lastLeader, reporter);
         }
     }
@@ -116,6 +140,8 @@ final class LeaderWatch {
             String named = answer.leader().map(LeaderHint::clientAddress).orElse("");
             if (answer.role() == Role.LEADER) {
                 found(silent, asked, answer);
+            } else if (!named.equals(silent) && answer.term() == highestTerm && endpoints.hasStandbyAt(named)) {
+                moveCalls(silent, named);
             } else if (!named.equals(silent) && endpoints.mayConnectTo(named)) {
                 endpoints.distrust(named);
                 ask(named, itself -> {
@@ -131,7 +157,9 @@ final class LeaderWatch {
 
     /** A failed request needs no handling: the next tick asks again. */
     private void ask(String address, Consumer<NodeStatus> answered) {
+        unanswered.add(address);
         dispatcher.loop().when(dispatcher.status(address, STATUS_TIMEOUT), (status, failure) -> {
+            unanswered.remove(address);
             if (failure == null) {
                 answered.accept(status);
             }
@@ -139,10 +167,13 @@ final class LeaderWatch {
     }
 
     private void found(String silent, String address, NodeStatus itself) {
-        if (itself.role() != Role.LEADER || itself.term() < highestTerm) {
-            return;
+        if (itself.role() == Role.LEADER && itself.term() >= highestTerm) {
+            moveCalls(silent, address);
         }
-        endpoints.leader(address);
-        dispatcher.pending().copy().forEach(call -> call.leave(silent, address));
+    }
+
+    private void moveCalls(String silent, String successor) {
+        endpoints.leader(successor);
+        dispatcher.pending().copy().forEach(call -> call.leave(silent, successor));
     }
 }

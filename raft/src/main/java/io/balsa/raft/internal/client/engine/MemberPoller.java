@@ -182,6 +182,10 @@ public final class MemberPoller {
         isDenied = false;
         if (!address.equals(source)) {
             source = address;
+            if (standby != null) {
+                // The last source may be frozen, and a poll is no reason to dial it again.
+                takeBack.run();
+            }
             if (haveServed.add(address)) {
                 round.clear();
                 loop.execute(this::refresh);
@@ -237,6 +241,8 @@ public final class MemberPoller {
                 round.remove(source);
                 round.addFirst(source);
             }
+            // The standby connections return at their own pace, which spreads the clients of a restarted server.
+            round.removeIf(endpoints::isDisconnectedFrom);
         }
         pollNext();
     }

@@ -21,22 +21,27 @@ import java.util.function.Predicate;
  */
 final class StandbyLinks {
     /** The range of a random delay before a dial. */
-    private record Delay(long minMillis, long maxMillis) {}
+    private enum Delay {
+        /** For a new client. A short command has ended by then, and makes no handshake that it does not need. */
+        FIRST(1_000, 5_000),
+        /**
+         * While the client has another standby. The failover comes first, and a restarted server, whose code is still
+         * cold, gets about 4% of its clients per second. All are back within the 30 s that a rolling restart waits.
+         */
+        AT_LEISURE(5_000, 28_000),
+        /** While the client has one connection at most. */
+        SOON(500, 5_000),
+        /** After a server has turned the client away. Each attempt costs it a handshake. */
+        AFTER_REJECTION(30_000, 90_000);
 
-    /** For a new client. A short command has ended by then, and makes no handshake that it does not need. */
-    private static final Delay FIRST = new Delay(1_000, 5_000);
+        private final long minMillis;
+        private final long maxMillis;
 
-    /**
-     * While the client has another standby. The failover comes first, and a restarted server, whose code is still
-     * cold, gets a tenth of its clients per second.
-     */
-    private static final Delay AT_LEISURE = new Delay(3_000, 13_000);
-
-    /** While the client has one connection at most. */
-    private static final Delay SOON = new Delay(500, 5_000);
-
-    /** After a server has turned the client away. Each attempt costs it a handshake. */
-    private static final Delay AFTER_REJECTION = new Delay(30_000, 90_000);
+        Delay(long minMillis, long maxMillis) {
+            this.minMillis = minMillis;
+            this.maxMillis = maxMillis;
+        }
+    }
 
     private final Dispatcher dispatcher;
     private final Endpoints endpoints;
@@ -84,7 +89,7 @@ final class StandbyLinks {
             if (isDisconnected || isGreeted.test(link.address)) {
                 link.dial();
             } else {
-                link.dialAfter(FIRST);
+                link.dialAfter(Delay.FIRST);
             }
         }
     }
@@ -111,7 +116,14 @@ final class StandbyLinks {
     }
 
     private Delay usualDelay() {
-        return links.values().stream().filter(link -> link.isOpen).count() > 1 ? AT_LEISURE : SOON;
+        return links.values().stream().filter(link -> link.isOpen).count() > 1 ? Delay.AT_LEISURE : Delay.SOON;
+    }
+
+    /** Hurries the dials when the last standby is gone, as in a quick rolling restart, until there is one again. */
+    private void replanDials() {
+        Delay usual = usualDelay();
+        Delay outdated = usual == Delay.SOON ? Delay.AT_LEISURE : Delay.SOON;
+        links.values().stream().filter(link -> link.scheduled == outdated).forEach(link -> link.dialAfter(usual));
     }
 
     /** Dials all servers if the last connection has just closed, and reports when all attempts have failed. */
@@ -167,7 +179,7 @@ final class StandbyLinks {
         void dialAfter(Delay delay) {
             cancelDial.run();
             scheduled = delay;
-            long millis = random.nextLong(delay.minMillis(), delay.maxMillis());
+            long millis = random.nextLong(delay.minMillis, delay.maxMillis);
             cancelDial = loop.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> ifCurrent(this::dial));
         }
 
@@ -180,6 +192,7 @@ final class StandbyLinks {
                 failures = 0;
                 hasFailed = false;
                 isDisconnected = false;
+                replanDials();
                 if (isCutOff) {
                     isCutOff = false;
                     onContact.accept(true);
@@ -191,14 +204,12 @@ final class StandbyLinks {
         public void closed() {
             inLoop(() -> {
                 setOpen(false);
-                Delay delay = usualDelay();
-                if (delay.equals(SOON)) {
-                    // The last standby is gone, as in a quick rolling restart.
-                    links.values().stream()
-                            .filter(other -> AT_LEISURE.equals(other.scheduled))
-                            .forEach(other -> other.dialAfter(SOON));
+                if (endpoints.isDisconnectedFrom(address)) {
+                    // The server has probably stopped, and the others know who leads.
+                    endpoints.notLeader(address);
                 }
-                dialAfter(delay);
+                replanDials();
+                dialAfter(usualDelay());
                 noteLoss();
             });
         }
@@ -211,7 +222,7 @@ final class StandbyLinks {
                 if (isDisconnected && !hasFailed) {
                     dial();
                 } else {
-                    dialAfter(failure == Failure.UNREACHABLE ? usualDelay() : AFTER_REJECTION);
+                    dialAfter(failure == Failure.UNREACHABLE ? usualDelay() : Delay.AFTER_REJECTION);
                 }
                 noteLoss();
             });

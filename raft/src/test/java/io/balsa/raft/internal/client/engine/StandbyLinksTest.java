@@ -11,6 +11,7 @@ import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.internal.port.LinkObserver.Failure;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When a client dials its servers, and when it is cut off. The test controls the links and the time; a leads. */
+/** When a client dials its servers, and when it is cut off. The test controls the links and the time; a leads first. */
 class StandbyLinksTest implements MemberPoller.Servers {
     private final FakeTimer timer = new FakeTimer();
     private final Map<String, LinkObserver> links = new HashMap<>();
@@ -32,6 +33,8 @@ class StandbyLinksTest implements MemberPoller.Servers {
     private final List<String> dials = new ArrayList<>();
     private final List<String> offers = new ArrayList<>();
     private final List<Boolean> contacts = new ArrayList<>();
+    private final Set<String> silent = new HashSet<>();
+    private final List<String> requests = new ArrayList<>();
     private final RaftClient client = ClientBuilderAccess.create()
             .connector(Server::new)
             .timer(timer.shared())
@@ -40,6 +43,8 @@ class StandbyLinksTest implements MemberPoller.Servers {
             .seed(7)
             .executor(Runnable::run)
             .build();
+
+    private String leader = "a";
 
     private final class Server implements RaftService {
         private final String address;
@@ -50,9 +55,14 @@ class StandbyLinksTest implements MemberPoller.Servers {
 
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-            return request instanceof ClientRequest.Propose
-                    ? CompletableFuture.completedFuture(new ClientResponse.Applied(1, new byte[0]))
-                    : new CompletableFuture<>();
+            requests.add(address + " " + request.getClass().getSimpleName());
+            if (silent.contains(address) || !request.isChange()) {
+                return new CompletableFuture<>();
+            }
+            return CompletableFuture.completedFuture(
+                    address.equals(leader) || request instanceof ClientRequest.Forward
+                            ? new ClientResponse.Applied(1, new byte[0])
+                            : new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of(leader), leader, 1))));
         }
 
         @Override
@@ -86,12 +96,14 @@ class StandbyLinksTest implements MemberPoller.Servers {
     private void use() {
         Dispatcher.of(client).followMembers(this);
         client.tryFirstAsLeader("a");
-        Dispatcher dispatcher = Dispatcher.of(client);
-        dispatcher
-                .submit(new ProposeCall(
-                        dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, false))
-                .join();
+        propose().join();
         open("a");
+    }
+
+    private CompletableFuture<?> propose() {
+        Dispatcher dispatcher = Dispatcher.of(client);
+        return dispatcher.submit(
+                new ProposeCall(dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, false));
     }
 
     private void connectToAll() {
@@ -132,11 +144,11 @@ class StandbyLinksTest implements MemberPoller.Servers {
         assertThat(offers).containsOnly("b standby", "c standby");
 
         close("a");
-        timer.advance(2_999);
+        timer.advance(4_999);
         assertThat(dials).isEmpty();
-        timer.advance(10_001);
+        timer.advance(23_001);
         fail("a");
-        timer.advance(13_000);
+        timer.advance(28_000);
         assertThat(dials).containsExactly("a standby", "a standby");
         assertThat(contacts).isEmpty();
     }
@@ -148,6 +160,60 @@ class StandbyLinksTest implements MemberPoller.Servers {
         close("c");
         timer.advance(5_000);
         assertThat(dials).containsExactlyInAnyOrder("b standby", "c standby");
+    }
+
+    @Test
+    void dialsAtLeisureAgainOnceItHasAStandby() {
+        connectToAll();
+        close("b");
+        close("c");
+        open("b");
+        timer.advance(4_999);
+        assertThat(dials).isEmpty();
+        timer.advance(23_001);
+        assertThat(dials).containsExactly("c standby");
+    }
+
+    @Test
+    void sendsNothingToALeaderWhoseConnectionHasClosed() {
+        connectToAll();
+        leader = "b";
+        close("a");
+        requests.clear();
+        assertThat(propose()).isCompleted();
+        timer.advance(60_000);
+        assertThat(requests).isNotEmpty().noneMatch(request -> request.startsWith("a "));
+    }
+
+    @Test
+    void followsAHintToAStandbyWithoutAProbeAndWithoutForwarding() {
+        connectToAll();
+        leader = "c";
+        requests.clear();
+        assertThat(propose()).isCompleted();
+        assertThat(requests).startsWith("a Propose", "c Propose");
+    }
+
+    @Test
+    void hasAFollowerForwardIfTheStandbyToTheLeaderIsDead() {
+        connectToAll();
+        leader = "c";
+        silent.add("c");
+        CompletableFuture<?> call = propose();
+        timer.advance(5_000);
+        assertThat(call).isCompleted();
+        assertThat(requests).containsOnlyOnce("c Propose").containsAnyOf("a Forward", "b Forward");
+    }
+
+    @Test
+    void asksEachServerOnceWhileTheLeaderIsFrozen() {
+        connectToAll();
+        silent.add("a");
+        requests.clear();
+        CompletableFuture<?> call = propose();
+        timer.advance(1_000);
+        assertThat(call).isNotDone();
+        assertThat(requests).containsExactlyInAnyOrder("a Propose", "b Status", "c Status");
     }
 
     @Test

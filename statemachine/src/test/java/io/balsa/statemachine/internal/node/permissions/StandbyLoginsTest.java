@@ -3,8 +3,13 @@ package io.balsa.statemachine.internal.node.permissions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.internal.health.SecurityReport;
+import io.balsa.raft.internal.network.connection.SecurityMeter;
 import io.balsa.raft.internal.network.tls.ClusterKey;
 import io.balsa.raft.internal.port.ClientIdentity;
+import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
@@ -23,7 +28,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,12 +41,41 @@ import org.junit.jupiter.api.io.TempDir;
 class StandbyLoginsTest {
     private static final Duration LONG = TestTimeouts.DEFAULT;
 
+    /** The greetings and logins at all nodes, and the connections over which followers forward. */
+    private final AtomicInteger handshakes = new AtomicInteger();
+
+    private final class HandshakeCounter implements RaftService {
+        private final RaftService service;
+
+        HandshakeCounter(RaftService service) {
+            this.service = service;
+        }
+
+        @Override
+        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+            return service.submit(request);
+        }
+
+        @Override
+        public RaftService forClient(String host) {
+            handshakes.incrementAndGet();
+            return service;
+        }
+    }
+
     private static SessionOptions.Builder options() {
         return SessionOptions.builder().requestTimeout(LONG).ttl(LONG);
     }
 
     private static AccessGate gateOf(CoordinationNode node) {
         return CoordinationNodeAccess.running(node).access();
+    }
+
+    /** Only the session has no certificate. */
+    private static boolean hasClient(CoordinationNode node) {
+        SecurityMeter meter =
+                node.services().get(SecurityMeter.SERVICE, SecurityMeter.class).orElseThrow();
+        return meter.report().clients().containsKey(SecurityReport.NO_CERTIFICATE);
     }
 
     private static void addUser(LocalCluster cluster) {
@@ -54,11 +90,14 @@ class StandbyLoginsTest {
     }
 
     @Test
-    void aFailoverCostsNoPasswordHashAndSuspendsNobody(@TempDir Path folder) throws IOException {
+    void aFailoverCostsNoHandshakeAndNoPasswordHash(@TempDir Path folder) throws IOException {
         Path key = Files.writeString(folder.resolve("cluster.key"), ClusterKey.create());
         Path publicPart = Files.writeString(
                 folder.resolve("cluster.pem"), ClusterKey.read(key).publicPart());
-        try (LocalCluster cluster = LocalCluster.start(3, node -> node.tls(TlsOptions.clusterKey(key)))) {
+        try (LocalCluster cluster = LocalCluster.start(
+                3,
+                node -> CoordinationNodeAccess.clientService(
+                        node.tls(TlsOptions.clusterKey(key)), HandshakeCounter::new))) {
             addUser(cluster);
             SessionOptions options = options()
                     .tls(TlsOptions.clusterKey(publicPart))
@@ -69,12 +108,15 @@ class StandbyLoginsTest {
             try (Session session = Session.connect(cluster.clientAddresses(), options)) {
                 List<SessionState> states = new CopyOnWriteArrayList<>();
                 session.addListener(states::add);
-                await().untilAsserted(() ->
-                        assertThat(gates).allMatch(gate -> gate.logins().hashes() == 1));
+                await().untilAsserted(() -> assertThat(cluster.nodes()).allMatch(StandbyLoginsTest::hasClient));
+                int before = handshakes.get();
+                assertThat(before).as("a greeting and a login at each node").isGreaterThanOrEqualTo(6);
 
                 cluster.stop(cluster.awaitLeader(LONG));
+                cluster.awaitLeader(LONG);
                 session.keyValues().put("after", "the failover");
 
+                assertThat(handshakes).hasValue(before);
                 assertThat(gates).allMatch(gate -> gate.logins().hashes() == 1);
                 assertThat(states).doesNotContain(SessionState.SUSPENDED, SessionState.LOST);
             }

@@ -209,7 +209,8 @@ public final class RaftGroups implements AutoCloseable {
      * from a host that has one.
      *
      * <p>An existing backup is replaced, unless it can't be read, or is from another cluster or generation. Then it is
-     * renamed to {@code NAME.backup.kept-N}, and a warning is logged.
+     * renamed to {@code NAME.backup.kept-N}, and a warning is logged. That includes the backup of a group that has
+     * since lost its data, or was deleted and created again.
      *
      * @param progress gets the name of each saved group, on the executor
      * @return fails with an {@link java.io.UncheckedIOException} that names the groups that were not saved; the others are

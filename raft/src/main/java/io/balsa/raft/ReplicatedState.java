@@ -64,6 +64,7 @@ public interface ReplicatedState {
      * <p>After a start, a member restores its first snapshot of up to 4 MiB as a trial, before it deletes old
      * commands from the log. Commands wait meanwhile. The trial fails if this method throws, or if the object then
      * still writes the empty state although the snapshot differs. The member drops that snapshot, and keeps the log.
+     * A correct state may do the latter too, so a backup still gets that snapshot, with a warning.
      */
     void readState(DataInput input) throws IOException;
 

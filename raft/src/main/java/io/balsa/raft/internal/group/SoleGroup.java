@@ -80,8 +80,13 @@ public final class SoleGroup {
                 replica.kindIn(settings.dataDirectory()),
                 builder -> assembly.describe(
                         builder.transport(settings.transport.apply(connections)), options, UnaryOperator.identity()));
-        RunningMember<M> group =
-                assembly.begin(node, options, peers, Optional.empty(), service -> service, parts::close);
+        RunningMember<M> group = assembly.begin(
+                node,
+                options,
+                peers,
+                Optional.empty(),
+                service -> new BackupNotesService(service, node, connections::storeOf, ""),
+                parts::close);
         port.monitor().lostFiles().watchHost(parts::checkFiles);
         parts.keep("monitor", port.monitor().start(connections.memberMessages(), connections, parts.runner()::watch));
         return group;

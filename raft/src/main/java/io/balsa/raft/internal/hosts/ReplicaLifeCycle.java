@@ -7,6 +7,7 @@ import io.balsa.raft.internal.assembly.NodeSettings;
 import io.balsa.raft.internal.assembly.OpenParts;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.group.BackupNotesService;
 import io.balsa.raft.internal.group.GroupAssembly;
 import io.balsa.raft.internal.group.RunningMember;
 import io.balsa.raft.internal.group.calls.GroupPort;
@@ -17,6 +18,7 @@ import io.balsa.raft.internal.hosts.ReplicaTable.Member;
 import io.balsa.raft.internal.hosts.ReplicaTable.Started;
 import io.balsa.raft.internal.hosts.catalog.CatalogEntry;
 import io.balsa.raft.internal.hosts.catalog.CatalogHost;
+import io.balsa.raft.internal.hosts.catalog.Incarnation;
 import io.balsa.raft.internal.hosts.catalog.ReplicaService;
 import io.balsa.raft.internal.hosts.catalog.Restore;
 import io.balsa.raft.internal.hosts.placement.GroupBootstraps;
@@ -198,7 +200,11 @@ final class ReplicaLifeCycle<G> {
                 shared.peers(),
                 sleeper,
                 service -> new ReplicaService(
-                        service,
+                        new BackupNotesService(
+                                service,
+                                node,
+                                other -> shared.transports().storeOf(Incarnation.hostOf(other)),
+                                Long.toString(entry.incarnation().number())),
                         () -> driver.catalog.definitionOf(group, assembly.appliedMembers()),
                         node::members,
                         Restore.isRebuilt(entry.incarnation())),

@@ -147,6 +147,12 @@ public final class MemorySnapshotStorage implements SnapshotStorage {
         }
 
         @Override
+        public Source openUnpublished() throws IOException {
+            SnapshotDescription description = encoder.finish();
+            return new MemorySource(new Stored(description, bytes.toByteArray()));
+        }
+
+        @Override
         public void close() {
             // A snapshot that was not published is dropped with this object.
         }

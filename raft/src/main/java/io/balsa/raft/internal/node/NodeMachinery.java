@@ -40,6 +40,7 @@ import io.balsa.raft.internal.node.snapshots.SnapshotParts;
 import io.balsa.raft.internal.node.snapshots.SnapshotTaker;
 import io.balsa.raft.internal.node.snapshots.SnapshotTransfer;
 import io.balsa.raft.internal.node.snapshots.SnapshotWriter;
+import io.balsa.raft.internal.node.snapshots.SuspectSnapshots;
 import io.balsa.raft.internal.platform.threads.TaskKind;
 import io.balsa.raft.internal.platform.threads.TaskSlot;
 import io.balsa.raft.internal.port.MemoryBudget;
@@ -305,6 +306,11 @@ final class NodeMachinery {
             @Override
             public boolean haveFailed() {
                 return snapshotWriter.orElseThrow().hasFailed();
+            }
+
+            @Override
+            public Optional<SuspectSnapshots> suspects() {
+                return snapshotWriter.map(SnapshotWriter::suspects);
             }
         };
     }

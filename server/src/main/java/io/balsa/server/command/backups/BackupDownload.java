@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -37,7 +38,6 @@ final class BackupDownload {
     private volatile boolean hasTimedOut;
 
     private boolean hasConnected;
-    private boolean mayExposeData;
 
     /**
      * @param keys encrypt the backup, if they have a current one
@@ -47,11 +47,6 @@ final class BackupDownload {
         this.cluster = cluster;
         this.keys = keys;
         isPlaintextUnasked = keys.current().isEmpty() && !allowsPlaintext;
-    }
-
-    /** See {@link BackupSources#mayExposeData}. */
-    boolean mayExposeData() {
-        return mayExposeData;
     }
 
     /** @param retries whether to wait for an election or a slow handshake */
@@ -106,8 +101,9 @@ final class BackupDownload {
                         throw new NotSentException("the leader was not asked, since so slow a snapshot could stop"
                                 + " all writes; raise --timeout, or pass only its address");
                     }
-                    mayExposeData = sources.mayExposeData();
-                    return BackupTransfer.save(bounded(node), cluster.group(), file, keys);
+                    return cluster.isOfApplication()
+                            ? BackupTransfer.saveGroup(bounded(node), cluster.group(), file, keys, Optional.empty())
+                            : BackupTransfer.save(bounded(node), file, keys);
                 } catch (NotSentException e) {
                     cluster.requireGroup();
                     lacksLeader |= e.lacksLeader();

@@ -2,6 +2,7 @@ package io.balsa.server.command.backups;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.hosts.backup.BackupTransfer;
 import io.balsa.raft.internal.hosts.catalog.GroupDefinition;
 import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.raft.internal.storage.backup.GroupBackup;
@@ -84,6 +85,7 @@ final class BackupInspectCommand implements Callable<Integer> {
             rows.add(List.of("hosts", String.join(",", hosts)));
             rows.add(List.of("properties", definition.properties().toString()));
         }
+        BackupTransfer.warningOf(backup).ifPresent(warning -> rows.add(List.of("warning", warning)));
         output.print(json, table(backup, rows));
         return ExitCode.OK.code();
     }
@@ -115,7 +117,7 @@ final class BackupInspectCommand implements Callable<Integer> {
     }
 
     static Map<String, Object> json(BackupFile backup) {
-        return new JsonObject()
+        Map<String, Object> json = new JsonObject()
                 .with("cluster", backup.origin().clusterId())
                 .withIf(
                         !backup.origin().group().isEmpty(),
@@ -126,6 +128,8 @@ final class BackupInspectCommand implements Callable<Integer> {
                 .with("index", backup.metadata().index())
                 .with("term", backup.metadata().term())
                 .with("members", backup.metadata().configuration().toString());
+        BackupTransfer.warningOf(backup).ifPresent(warning -> json.put("warning", warning));
+        return json;
     }
 
     private static List<String> table(BackupFile backup, List<List<String>> content) {

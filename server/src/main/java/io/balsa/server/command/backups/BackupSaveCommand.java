@@ -1,5 +1,6 @@
 package io.balsa.server.command.backups;
 
+import io.balsa.raft.internal.hosts.backup.BackupTransfer;
 import io.balsa.raft.internal.hosts.backup.PlaintextBackupException;
 import io.balsa.raft.internal.hosts.catalog.HostsView;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -63,9 +64,6 @@ final class BackupSaveCommand extends OperatorCommand {
             description = "Save an unencrypted backup of nodes that encrypt their data. Those need this or --key-file.")
     private boolean plaintext;
 
-    /** Whether a backup without a key came from nodes that don't say whether they encrypt. */
-    private boolean mayExposeData;
-
     /** The groups that were not saved. After the first, none is retried: many may be down, and must not delay the others. */
     private final List<String> failed = new ArrayList<>();
 
@@ -83,11 +81,6 @@ final class BackupSaveCommand extends OperatorCommand {
         } catch (PlaintextBackupException e) {
             throw new CommandFailure(
                     ExitCode.USAGE, e.getMessage() + "; pass --key-file KEY to encrypt it, or --plaintext", e);
-        } finally {
-            if (mayExposeData) {
-                output.note("The backup is in plaintext, and these nodes are too old to say whether they encrypt their"
-                        + " data. If they do, save it again with --key-file KEY; if not, --plaintext omits this note.");
-            }
         }
         return ExitCode.OK.code();
     }
@@ -136,6 +129,8 @@ final class BackupSaveCommand extends OperatorCommand {
             } else {
                 output.print(json(saved, file), line + file + ".");
             }
+            BackupTransfer.warningOf(saved)
+                    .ifPresent(warning -> output.note("warning: " + (place.isPipe() ? "" : file + ": ") + warning));
         }
     }
 
@@ -144,7 +139,6 @@ final class BackupSaveCommand extends OperatorCommand {
         BackupDownload download = new BackupDownload(cluster, keys, plaintext);
         try (TemporaryFiles temporary = new TemporaryFiles(TemporaryDirectory.beside(target, "backup"), output)) {
             BackupFile saved = download.to(temporary.path().resolve("backup"), failed.isEmpty());
-            mayExposeData |= download.mayExposeData();
             return new FormerBackups(keys, BackupSaveCommand::differInGeneration, output::note).replace(target, saved);
         } catch (IOException e) {
             throw unwritten(target, e);

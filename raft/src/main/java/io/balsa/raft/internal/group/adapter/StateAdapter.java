@@ -10,6 +10,7 @@ import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.state.hosted.SnapshotTarget;
+import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
 import io.balsa.raft.internal.state.spill.HeldBytes;
 import io.balsa.raft.internal.state.spill.HeldSnapshot;
 import io.balsa.raft.internal.state.spill.SpareHeap;
@@ -172,7 +173,11 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
             write(state, new DataOutputStream(bytes));
             Optional<HeldBytes> small = bytes.small();
             if (small.isPresent()) {
-                runTrial(small.get(), index, isLast);
+                try {
+                    runTrial(small.get(), index, isLast);
+                } catch (SuspectSnapshotException suspicion) {
+                    return HeldSnapshot.checkedAfterwards(index, bytes, suspicion::report);
+                }
             }
             return HeldSnapshot.of(index, bytes, empty.noteWritten(small));
         } catch (SharedStoreException proof) {
@@ -189,7 +194,13 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
     private Snapshot freeze(CopyOnWriteState changing, Optional<SnapshotTarget> target, boolean isLast)
             throws IOException {
         if (target.isEmpty() && trial.isDue()) {
-            trial.run();
+            try {
+                trial.run();
+            } catch (SuspectSnapshotException suspicion) {
+                return new StreamedSnapshot(index, withHeader(changing.freeze()), _ -> {
+                    throw suspicion;
+                });
+            }
         }
         long cutIndex = index;
         return new StreamedSnapshot(index, withHeader(changing.freeze()), small -> {

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.group.adapter;
 
 import io.balsa.raft.CopyOnWriteState;
+import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
 import io.balsa.raft.internal.state.spill.HeldBytes;
 import io.balsa.raft.internal.state.spill.SpillingOutput;
 import io.balsa.raft.port.StateMachine;
@@ -61,7 +62,12 @@ public final class StreamedSnapshot implements StateMachine.Snapshot {
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(both, BUFFER_BYTES));
         view.writeState(data);
         data.flush();
-        isAlwaysEmpty = check.accept(Optional.of(start).filter(bytes -> bytes.size() <= SpillingOutput.SMALL_BYTES));
+        try {
+            isAlwaysEmpty =
+                    check.accept(Optional.of(start).filter(bytes -> bytes.size() <= SpillingOutput.SMALL_BYTES));
+        } catch (SuspectSnapshotException suspicion) {
+            suspicion.report();
+        }
     }
 
     /** Whether the state has never been seen to write anything but the empty state. Known once this is written. */

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.group.adapter;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.SharedStoreException;
+import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
 import io.balsa.raft.internal.state.spill.HeldBytes;
 import io.balsa.raft.internal.state.spill.SpillingOutput;
 import java.io.DataOutputStream;
@@ -62,7 +63,8 @@ final class TrialRestore {
     }
 
     /**
-     * @throws IOException if the snapshot must not replace the log
+     * @throws IOException if the snapshot must not replace the log; a {@link SuspectSnapshotException} if it may still
+     *     be a backup
      * @throws SharedStoreException if the trial has changed the live state
      */
     void run(HeldBytes current) throws IOException {
@@ -101,10 +103,12 @@ final class TrialRestore {
     private void judge(ReplicatedState copy, HeldBytes snapshot) throws IOException {
         boolean isEmpty = empty.isIn(snapshot);
         if (!isEmpty && empty.isWrittenBy(copy)) {
-            throw new IOException("after readState, a new " + copy.getClass().getSimpleName()
-                    + " still writes the empty state, although the snapshot differs from that."
-                    + " readState must keep everything that writeState writes."
-                    + " If the state is empty, let writeState write the same bytes as for a new one");
+            // A correct state gets here too, if it has no data but writes other bytes than a new one.
+            throw new SuspectSnapshotException(
+                    "after readState, a new " + copy.getClass().getSimpleName()
+                            + " still writes the empty state, although the snapshot differs from that."
+                            + " readState must keep everything that writeState writes."
+                            + " If the state is empty, let writeState write the same bytes as for a new one");
         }
         // Before the first entry, a cut only shows the kind of the state.
         if (machine.index() > 0) {
@@ -130,8 +134,8 @@ final class TrialRestore {
             if (isDueFor(snapshot)) {
                 trial.run();
             }
-        } catch (SharedStoreException proof) {
-            throw proof;
+        } catch (SharedStoreException | SuspectSnapshotException judged) {
+            throw judged;
         } catch (IOException | RuntimeException | Error failure) {
             // Errors, and even a full heap, are no reason to halt: this copy is not needed.
             throw new IOException(

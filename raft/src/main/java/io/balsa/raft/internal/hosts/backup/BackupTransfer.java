@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.hosts.backup;
 
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.internal.group.BackupNotesService;
 import io.balsa.raft.internal.hosts.catalog.GroupDefinition;
 import io.balsa.raft.internal.hosts.catalog.ReplicaService;
 import io.balsa.raft.internal.port.ClientRequest;
@@ -10,6 +11,7 @@ import io.balsa.raft.internal.port.storage.DamagedRecordException;
 import io.balsa.raft.internal.storage.backup.BackupFile;
 import io.balsa.raft.internal.storage.backup.BackupWriter;
 import io.balsa.raft.internal.storage.backup.FormerBackups;
+import io.balsa.raft.internal.storage.backup.MemberNotes;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
@@ -76,15 +78,38 @@ public final class BackupTransfer {
         }
     }
 
-    /** Blocks until the file is complete. The group is empty unless the node is a host of many groups. */
-    public static BackupFile save(RaftService node, String group, Path file, EncryptionKeys keys) throws IOException {
-        return save(node, group, file, keys, Optional.empty());
+    /** Saves the state of a coordination node, and blocks until the file is complete. */
+    public static BackupFile save(RaftService node, Path file, EncryptionKeys keys) throws IOException {
+        return save(node, Optional.empty(), file, keys, Optional.empty());
     }
 
-    /** @param formerBackups see {@link BackupWriter#publish(Optional)} */
-    static BackupFile save(
+    /**
+     * The same for an application's group.
+     *
+     * @param group empty unless the node is a host of many groups
+     * @param formerBackups see {@link BackupWriter#publish(Optional)}
+     */
+    public static BackupFile saveGroup(
             RaftService node, String group, Path file, EncryptionKeys keys, Optional<FormerBackups> formerBackups)
             throws IOException {
+        return save(node, Optional.of(group), file, keys, formerBackups);
+    }
+
+    /** The warning for the operator who has saved a backup that its state may be unable to read. */
+    public static Optional<String> warningOf(BackupFile backup) {
+        return Optional.of(backup.origin().notes().warning())
+                .filter(warning -> !warning.isEmpty())
+                .map(warning -> "the backup has all that writeState wrote, but a restore may lose data: " + warning);
+    }
+
+    private static BackupFile save(
+            RaftService node,
+            Optional<String> ofApplication,
+            Path file,
+            EncryptionKeys keys,
+            Optional<FormerBackups> formerBackups)
+            throws IOException {
+        String group = ofApplication.orElse("");
         NodeStatus status = status(node).status();
         ClientResponse.SnapshotPart first =
                 partOf(node.submit(ClientRequest.SnapshotPart.FIRST).join());
@@ -93,7 +118,8 @@ public final class BackupTransfer {
                 status.id().name(),
                 SystemClock.INSTANCE.timeOfDay().truncatedTo(ChronoUnit.SECONDS).toString(),
                 group,
-                group.isEmpty() ? "" : catalogEntry(node));
+                group.isEmpty() ? "" : catalogEntry(node),
+                ofApplication.isPresent() ? notes(node, first.index()) : MemberNotes.NONE);
         try (BackupWriter writer = new BackupWriter(file, origin, keys)) {
             writer.copy(new Chunks(node, first));
             return writer.publish(formerBackups);
@@ -113,6 +139,16 @@ public final class BackupTransfer {
             return "";
         }
         throw new NotSentException(reasonOf(response));
+    }
+
+    /** The last release rejects the request. */
+    private static MemberNotes notes(RaftService node, long index) throws NotSentException {
+        return switch (node.submit(BackupNotesService.request(index, ANSWER_MILLIS))
+                .join()) {
+            case ClientResponse.Answer answer -> MemberNotes.decode(answer.answer());
+            case ClientResponse.Invalid _ -> MemberNotes.NONE;
+            case ClientResponse other -> throw new NotSentException(reasonOf(other));
+        };
     }
 
     /** The bytes that a node sends. */

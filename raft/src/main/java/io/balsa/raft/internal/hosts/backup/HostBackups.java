@@ -80,7 +80,9 @@ public final class HostBackups implements AutoCloseable {
                 if (isClosed) {
                     throw new IOException("this host is closed");
                 } else if (sources.accepts(BackupTransfer.status(node), true)) {
-                    return BackupTransfer.save(node, group, file, keys, Optional.of(formerBackups));
+                    BackupFile saved = BackupTransfer.saveGroup(node, group, file, keys, Optional.of(formerBackups));
+                    BackupTransfer.warningOf(saved).ifPresent(warning -> LOG.warn("{}: {}", file, warning));
+                    return saved;
                 }
             } catch (BackupTransfer.NotSentException e) {
                 reason = e.getMessage();

@@ -24,6 +24,7 @@ import io.balsa.raft.internal.port.transport.Transport;
 import io.balsa.raft.internal.storage.directory.DataDirectory;
 import io.balsa.raft.internal.storage.metadata.KnownPeers;
 import io.balsa.raft.port.MemberMessages;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -195,6 +196,13 @@ public class NettyGroupTransports implements LinkSource, GroupTransports, PeerDi
     /** Whether a peer rejects the data directory of this host now. */
     public boolean isOwnDiskRejected() {
         return connections.isOwnDiskRejected();
+    }
+
+    /** The store ID of this server's data directory, or that of a peer's; see {@link KnownPeers#storeOf}. */
+    public Optional<String> storeOf(NodeId server) {
+        return server.equals(self.nodeId())
+                ? Optional.of(HexFormat.of().formatHex(self.storeId()))
+                : knownPeers.storeOf(server);
     }
 
     /** See {@link KnownPeers#hasMet}. */

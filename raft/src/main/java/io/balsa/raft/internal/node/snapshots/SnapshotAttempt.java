@@ -3,10 +3,12 @@ package io.balsa.raft.internal.node.snapshots;
 import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.SnapshotTarget;
+import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -28,6 +30,8 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
     private SnapshotStorage.Writing writing;
 
     private OutputStream output;
+
+    private Optional<SuspectSnapshotException> suspicion = Optional.empty();
 
     /** @param isUnwanted whether the node stops, or the snapshot is cancelled */
     SnapshotAttempt(SnapshotStorage storage, SnapshotMetadata metadata, Executor applier, BooleanSupplier isUnwanted) {
@@ -104,8 +108,21 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
         }
     }
 
+    /** Runs the cut or the writing of this snapshot, and notes if the state finds it suspect. */
+    <T, X extends Throwable> T watch(ScopedValue.CallableOp<T, X> work) throws X {
+        return SuspectSnapshotException.reportedTo(found -> suspicion = Optional.of(found), work);
+    }
+
+    Optional<SuspectSnapshotException> suspicion() {
+        return suspicion;
+    }
+
     void publish() throws IOException {
         writing.publish();
+    }
+
+    SnapshotStorage.Source openUnpublished() throws IOException {
+        return writing.openUnpublished();
     }
 
     /** Deletes the snapshot unless it was published. */

@@ -74,6 +74,11 @@ public final class SnapshotParts {
 
         /** Whether the last attempt failed. */
         boolean haveFailed();
+
+        /** Where a snapshot of {@link #take} arrives if it is suspect, and so is not published. */
+        default Optional<SuspectSnapshots> suspects() {
+            return Optional.empty();
+        }
     }
 
     /** @param maxInFlightBytes the size of one chunk for each client, together */
@@ -125,7 +130,9 @@ public final class SnapshotParts {
     private int begin(SnapshotPartRead request) {
         Optional<SnapshotDescription> latest = storage instanceof Checkpoints checkpoints
                 ? checkpointFor(request, checkpoints)
-                : storage.latest().filter(there -> there.metadata().index() >= request.minIndex());
+                : storage.latest()
+                        .filter(there -> there.metadata().index() >= request.minIndex())
+                        .or(() -> suspectFor(request));
         if (latest.isPresent()) {
             read(request, latest.get());
             return 1;
@@ -139,18 +146,40 @@ public final class SnapshotParts {
             return 1;
         }
         if (!(storage instanceof Checkpoints)) {
+            fresh.suspects().ifPresent(SuspectSnapshots::request);
             fresh.take();
         }
         waitForSnapshot.add(request);
         return 0;
     }
 
+    /** An open snapshot that is new enough, although none is published. */
+    private Optional<SnapshotDescription> suspectFor(SnapshotPartRead request) {
+        fresh.suspects().flatMap(SuspectSnapshots::poll).map(Opened::new).ifPresent(made -> {
+            long index = made.source.description().metadata().index();
+            made.usedNanos = clock.nanoTime();
+            if (index < request.minIndex()) {
+                close(made);
+            } else if (!open.containsKey(index) && open.size() >= MAX_OPEN) {
+                close(made);
+                answerTooMany(request);
+            } else if (open.putIfAbsent(index, made) != null) {
+                close(made);
+            }
+        });
+        return openFor(request);
+    }
+
+    private Optional<SnapshotDescription> openFor(SnapshotPartRead request) {
+        return open.values().stream()
+                .map(opened -> opened.source.description())
+                .filter(snapshot -> snapshot.metadata().index() >= request.minIndex())
+                .findFirst();
+    }
+
     /** An open checkpoint that is new enough. If there is none, it requests one. */
     private Optional<SnapshotDescription> checkpointFor(SnapshotPartRead request, Checkpoints checkpoints) {
-        Optional<SnapshotDescription> usable = open.values().stream()
-                .map(opened -> opened.source.description())
-                .filter(checkpoint -> checkpoint.metadata().index() >= request.minIndex())
-                .findFirst();
+        Optional<SnapshotDescription> usable = openFor(request);
         if (usable.isPresent() || request.isAnswered()) {
             return usable;
         }
@@ -187,6 +216,7 @@ public final class SnapshotParts {
             close(new Opened(requested.join()));
         }
         requested = null;
+        fresh.suspects().flatMap(SuspectSnapshots::take).map(Opened::new).ifPresent(this::close);
     }
 
     private void goOn(SnapshotPartRead request) {
@@ -228,7 +258,8 @@ public final class SnapshotParts {
             opened.usedNanos = now;
             rateLimit.take(data.length, now);
             countReaders(request.part(), opened, data.length);
-            request.answer(new ClientResponse.SnapshotPart(index, snapshot.sizeBytes(), data));
+            request.answer(new ClientResponse.SnapshotPart(
+                    index, opened.source.description().sizeBytes(), data));
         } catch (IOException | StorageException failure) {
             logger.warn("the snapshot at index {} can't be read for a backup", index, failure);
             close(open.remove(index));

@@ -196,9 +196,9 @@ public final class SnapshotTaker {
         StateMachine.Snapshot cut;
         if (stateMachine instanceof HostedMachine hosted) {
             // Never counts as quick: by the next cut, it may have grown enough to wait for the disk.
-            cut = hosted.cutSnapshot(attempt);
+            cut = attempt.watch(() -> hosted.cutSnapshot(attempt));
         } else {
-            cut = stateMachine.cutSnapshot();
+            cut = attempt.watch(stateMachine::cutSnapshot);
             lastWasQuick = clock.nanoTime() - began < QUICK_NANOS;
         }
         if (cut.index() != metadata.index()) {

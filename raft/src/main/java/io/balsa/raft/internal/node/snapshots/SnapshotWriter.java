@@ -7,6 +7,7 @@ import io.balsa.raft.internal.node.handoff.Reports;
 import io.balsa.raft.internal.platform.threads.Signal;
 import io.balsa.raft.internal.platform.threads.Task;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
+import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
@@ -44,6 +45,7 @@ public final class SnapshotWriter implements Task {
     private final Reports reports;
     private final AtomicReference<Cut> waiting = new AtomicReference<>();
     private final SnapshotRequests requests = new SnapshotRequests();
+    private final SuspectSnapshots suspects = new SuspectSnapshots();
     private volatile boolean failed;
     private volatile Exception lastFailure;
     private volatile long failedNanos;
@@ -75,11 +77,26 @@ public final class SnapshotWriter implements Task {
         this.reports = reports;
     }
 
-    /** Whether it takes a snapshot now: it writes none, did not fail in the last 10 s, and has not written its last. */
+    /**
+     * Whether it takes a snapshot now: it writes none, did not fail in the last 10 s, and has not written its last. A
+     * backup need not wait after a snapshot that was only suspect.
+     */
     public boolean isReady() {
         return waiting.get() == null
-                && !(failed && clock.nanoTime() - failedNanos < REST_NANOS)
+                && (!isResting() || (wasSuspect() && suspects.isWanted()))
                 && retention.snapshotIndex() < lastNeededIndex;
+    }
+
+    private boolean isResting() {
+        return failed && clock.nanoTime() - failedNanos < REST_NANOS;
+    }
+
+    private boolean wasSuspect() {
+        return lastFailure instanceof SuspectSnapshotException;
+    }
+
+    public SuspectSnapshots suspects() {
+        return suspects;
     }
 
     public LogRetention retention() {
@@ -123,7 +140,7 @@ public final class SnapshotWriter implements Task {
     private void settleRequests() {
         if (stopping) {
             requests.fail(new IllegalStateException("no snapshot was taken: the node has stopped"));
-        } else if (failed && !isBusy() && !isReady()) {
+        } else if (failed && !isBusy() && (isResting() || !isReady())) {
             requests.fail(lastFailure);
         } else {
             requests.settle(retention.snapshotIndex());
@@ -172,11 +189,17 @@ public final class SnapshotWriter implements Task {
 
     /** Completes "node n1 …" if the last attempt failed. */
     public Optional<String> failure() {
-        return failed && !stopping && !isLast
-                ? Optional.of("can't write a snapshot, so its log grows and its backups fail: "
-                        + Objects.requireNonNullElseGet(lastFailure.getMessage(), lastFailure::toString)
-                        + "; remove that cause, and it retries with a later command")
-                : Optional.empty();
+        if (!failed || stopping || isLast) {
+            return Optional.empty();
+        }
+        Exception cause = lastFailure;
+        return Optional.of(
+                cause instanceof SuspectSnapshotException suspicion
+                        ? "distrusts its snapshot, so its log grows and its backups carry a warning: "
+                                + suspicion.reason()
+                        : "can't write a snapshot, so its log grows and its backups fail: "
+                                + Objects.requireNonNullElseGet(cause.getMessage(), cause::toString)
+                                + "; remove that cause, and it retries with a later command");
     }
 
     /** Does no I/O. By the applier only, when this writer is ready. */
@@ -233,7 +256,11 @@ public final class SnapshotWriter implements Task {
         SnapshotMetadata metadata = attempt.metadata;
         try {
             try (attempt) {
-                state.writeTo(attempt.open());
+                attempt.watch(() -> {
+                    state.writeTo(attempt.open());
+                    return null;
+                });
+                withholdIfSuspect(attempt);
                 attempt.publish();
             }
         } catch (IOException | UncheckedIOException | StorageException failure) {
@@ -257,6 +284,18 @@ public final class SnapshotWriter implements Task {
             reports.add(new Input.SnapshotTaken(metadata, retention.firstIndexToKeep(metadata.index()), isEarly));
             storage.deleteOlder();
         }
+    }
+
+    /** Only a backup that waits gets a suspect snapshot. For all else, the attempt has failed. */
+    private void withholdIfSuspect(SnapshotAttempt attempt) throws IOException {
+        if (attempt.suspicion().isEmpty()) {
+            return;
+        }
+        SuspectSnapshotException suspicion = attempt.suspicion().get();
+        if (suspects.isWanted()) {
+            suspects.offer(attempt.openUnpublished(), suspicion.reason()).ifPresent(SnapshotStorage.Source::close);
+        }
+        throw suspicion;
     }
 
     private boolean isUnwanted(SnapshotMetadata metadata) {

@@ -132,7 +132,15 @@ public interface SnapshotStorage extends AutoCloseable {
          */
         SnapshotDescription publish() throws IOException;
 
-        /** Deletes the snapshot unless it was published. */
+        /**
+         * Completes the snapshot for the caller alone, instead of publishing it. It is deleted when the result is
+         * closed, or at the next start.
+         */
+        default Source openUnpublished() throws IOException {
+            throw new IOException("this storage reads only the snapshots that it has published");
+        }
+
+        /** Deletes the snapshot unless it was published or opened. */
         @Override
         void close();
     }

@@ -10,22 +10,33 @@ public final class HeldSnapshot implements StateMachine.Snapshot {
     private final IOException failure;
     private final SpillingOutput bytes;
     private final boolean isAlwaysEmpty;
+    private final Check check;
+
+    /** Runs once all bytes are written. */
+    public interface Check {
+        void run() throws IOException;
+    }
 
     /** @param failure null if there is none */
-    private HeldSnapshot(long index, SpillingOutput bytes, IOException failure, boolean isAlwaysEmpty) {
+    private HeldSnapshot(long index, SpillingOutput bytes, IOException failure, boolean isAlwaysEmpty, Check check) {
         this.index = index;
         this.bytes = bytes;
         this.failure = failure;
         this.isAlwaysEmpty = isAlwaysEmpty;
+        this.check = check;
     }
 
     public static HeldSnapshot of(long index, SpillingOutput bytes, boolean isAlwaysEmpty) {
-        return new HeldSnapshot(index, bytes, null, isAlwaysEmpty);
+        return new HeldSnapshot(index, bytes, null, isAlwaysEmpty, () -> {});
+    }
+
+    public static HeldSnapshot checkedAfterwards(long index, SpillingOutput bytes, Check check) {
+        return new HeldSnapshot(index, bytes, null, false, check);
     }
 
     /** A snapshot that throws its failure when it is written. Closing it releases the bytes. */
     public static HeldSnapshot failed(long index, SpillingOutput bytes, IOException failure) {
-        return new HeldSnapshot(index, bytes, failure, false);
+        return new HeldSnapshot(index, bytes, failure, false, () -> {});
     }
 
     @Override
@@ -44,6 +55,7 @@ public final class HeldSnapshot implements StateMachine.Snapshot {
             throw failure;
         }
         bytes.moveTo(() -> output);
+        check.run();
     }
 
     @Override

@@ -63,48 +63,54 @@ public final class BackupFile {
      * @param savedAt the time by the clock of the machine that saved it, for people
      * @param group its name on a host of many groups; empty otherwise
      * @param catalogEntry that group's properties and hosts, in Base64; empty if an earlier version has sent or saved it
+     * @param notes what the sender has said about it
      */
-    public record Origin(String clusterId, String nodeId, String savedAt, String group, String catalogEntry) {
+    public record Origin(
+            String clusterId, String nodeId, String savedAt, String group, String catalogEntry, MemberNotes notes) {
         public Origin(String clusterId, String nodeId, String savedAt) {
-            this(clusterId, nodeId, savedAt, "", "");
+            this(clusterId, nodeId, savedAt, "", "", MemberNotes.NONE);
         }
 
         private static Origin decode(byte[] bytes) {
-            Map<String, String> values = new TreeMap<>();
-            new String(bytes, StandardCharsets.UTF_8).lines().forEach(line -> {
-                int equals = line.indexOf('=');
-                if (equals > 0) {
-                    values.put(line.substring(0, equals), line.substring(equals + 1));
-                }
-            });
+            Map<String, String> values = decodeLines(bytes);
             return new Origin(
                     values.getOrDefault("cluster", ""),
                     values.getOrDefault("node", ""),
                     values.getOrDefault("saved", ""),
                     values.getOrDefault("group", ""),
-                    values.getOrDefault("catalog", ""));
+                    values.getOrDefault("catalog", ""),
+                    MemberNotes.of(values));
         }
 
         private byte[] encode() {
-            return Map.of(
-                            "cluster",
-                            clusterId,
-                            "node",
-                            nodeId,
-                            "saved",
-                            savedAt,
-                            "group",
-                            group,
-                            "catalog",
-                            catalogEntry)
-                    .entrySet()
-                    .stream()
-                    .filter(value -> !value.getValue().isEmpty())
-                    .map(value -> value.getKey() + "=" + value.getValue() + "\n")
-                    .sorted()
-                    .collect(Collectors.joining())
-                    .getBytes(StandardCharsets.UTF_8);
+            Map<String, String> values = new TreeMap<>(notes.values());
+            values.put("cluster", clusterId);
+            values.put("node", nodeId);
+            values.put("saved", savedAt);
+            values.put("group", group);
+            values.put("catalog", catalogEntry);
+            return encodeLines(values);
         }
+    }
+
+    static Map<String, String> decodeLines(byte[] bytes) {
+        Map<String, String> values = new TreeMap<>();
+        new String(bytes, StandardCharsets.UTF_8).lines().forEach(line -> {
+            int equals = line.indexOf('=');
+            if (equals > 0) {
+                values.put(line.substring(0, equals), line.substring(equals + 1));
+            }
+        });
+        return values;
+    }
+
+    static byte[] encodeLines(Map<String, String> values) {
+        return values.entrySet().stream()
+                .filter(value -> !value.getValue().isEmpty())
+                .map(value -> value.getKey() + "=" + value.getValue() + "\n")
+                .sorted()
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** The bytes before the snapshot. */

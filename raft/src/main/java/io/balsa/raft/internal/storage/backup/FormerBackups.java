@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.storage.backup;
 
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.platform.files.PlatformFiles;
 import io.balsa.raft.internal.port.storage.DamagedRecordException;
@@ -11,6 +13,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -67,7 +70,12 @@ public final class FormerBackups {
                 String group = origin.group().isEmpty() ? "" : "group '" + origin.group() + "' of ";
                 return Optional.of("it is a backup of " + group + "cluster '" + origin.clusterId() + "'");
             }
-            return mayContinue(former.metadata(), saved.metadata()) && !generations.differ(former, saved)
+            return mayContinue(former.metadata(), saved.metadata())
+                            && mayContinue(
+                                    former.metadata().configuration(),
+                                    saved.metadata().configuration())
+                            && !origin.notes().isOfOtherGroupThan(saved.origin().notes())
+                            && !generations.differ(former, saved)
                     ? Optional.empty()
                     : Optional.of("it is from another generation, as before a restore or a loss of data");
         } catch (IOException | DamagedRecordException | NewerDataException e) {
@@ -84,6 +92,13 @@ public final class FormerBackups {
                         && elections >= 0
                         && elections < MAX_ELECTIONS
                         && saved.timeMillis() >= former.timeMillis();
+    }
+
+    /** Within a generation, a member leaves only for the list of removed IDs, and no ID ever leaves that list. */
+    static boolean mayContinue(Configuration former, Configuration saved) {
+        Set<NodeId> removed = Set.copyOf(saved.removed());
+        return removed.containsAll(former.removed())
+                && former.members().stream().allMatch(member -> saved.isMember(member) || removed.contains(member));
     }
 
     /** Creates the file, so that no concurrent save takes the same name. */

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -434,6 +435,11 @@ public final class KnownPeers {
         Set<NodeId> accepted = new TreeSet<>(directories.keySet());
         accepted.removeIf(peer -> directories.get(peer).storeId().equals(GIVEN_UP));
         return accepted;
+    }
+
+    /** The store ID of the directory with which a peer was accepted. */
+    public synchronized Optional<String> storeOf(NodeId peer) {
+        return Optional.ofNullable(directories.get(peer)).map(Known::storeId).filter(id -> !id.equals(GIVEN_UP));
     }
 
     /** Whether a peer's name is known with any data directory, or was given up. */

@@ -81,11 +81,13 @@ final class FileSnapshotSource implements SnapshotStorage.Source {
             return;
         }
         closed = true;
-        onClose.run();
         try {
             checked.close();
         } catch (IOException e) {
             throw new StorageException("cannot close " + file + ": " + e.getMessage(), e);
+        } finally {
+            // This may delete the file, which Windows allows only once it is closed.
+            onClose.run();
         }
     }
 }

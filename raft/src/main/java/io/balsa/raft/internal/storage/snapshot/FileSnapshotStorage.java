@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps each snapshot in a file of {@link SnapshotFormat}, and the received part of the next one.
@@ -40,6 +41,7 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
     private final Syncer syncer;
     private final DataEncryption encryption;
     private final Runnable onDeleted;
+    private final AtomicLong unpublished = new AtomicLong();
     // All guarded by this.
     private final NavigableMap<SnapshotOrder, Stored> snapshots = new TreeMap<>();
     private final List<String> discarded = new ArrayList<>();
@@ -231,6 +233,27 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
         }
         snapshots.put(SnapshotOrder.of(description.metadata()), new Stored(description, published));
         dropped = Optional.empty();
+    }
+
+    /** Gives a complete file a name that no later attempt at this snapshot uses, and that the next start deletes. */
+    Source openUnpublished(Path file, SnapshotDescription description) throws IOException {
+        Path own = file.resolveSibling(
+                file.getFileName() + "-" + unpublished.incrementAndGet() + SnapshotFiles.WRITING_SUFFIX);
+        PlatformFiles.rename(file, own);
+        try {
+            return new FileSnapshotSource(description, own, encryption, () -> deleteUnpublished(own));
+        } catch (StorageException e) {
+            deleteUnpublished(own);
+            throw e;
+        }
+    }
+
+    private static void deleteUnpublished(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("Cannot delete {}, which a backup no longer needs; the next start deletes it", file, e);
+        }
     }
 
     /** The file of the latest snapshot, if it was deleted or moved. Reads the disk. */

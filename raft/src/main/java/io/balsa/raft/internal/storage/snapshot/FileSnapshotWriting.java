@@ -62,6 +62,14 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
     }
 
     @Override
+    public SnapshotStorage.Source openUnpublished() throws IOException {
+        SnapshotDescription description = encoder.finish();
+        output.sync();
+        output.close();
+        return storage.openUnpublished(file, description);
+    }
+
+    @Override
     public void close() {
         try {
             output.close();

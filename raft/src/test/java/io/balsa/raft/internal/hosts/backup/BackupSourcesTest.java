@@ -25,12 +25,11 @@ class BackupSourcesTest {
                     plain encrypted            | true  | plain
                     encrypted plain            | true  | rejected
                     encrypted plain            | false | encrypted
-                    old encrypted              | true  | rejected
-                    old old-2 encrypted-leader | true  | rejected
-                    old plain                  | true  | plain
-                    old plain-leader           | true  | old
-                    old-leader old old-2       | true  | old, with a note
-                    old-leader                 | true  | old-leader, with a note
+                    plain-leader plain         | true  | plain
+                    plain-leader               | true  | plain-leader
+                    encrypted-leader plain     | true  | rejected
+                    old                        | true  | too old
+                    old-leader                 | true  | too old
                     old-leader old encrypted   | false | old
                     """)
     void choosesTheNodeThatSendsTheBackup(String nodes, boolean isPlaintextUnasked, String expected) {
@@ -45,12 +44,15 @@ class BackupSourcesTest {
             while (sources.hasNext()) {
                 String name = sources.next().host();
                 if (sources.accepts(statusOf(name), true)) {
-                    return name + (sources.mayExposeData() ? ", with a note" : "");
+                    return name;
                 }
             }
             return "none";
         } catch (PlaintextBackupException e) {
             return "rejected";
+        } catch (BackupTransfer.NotSentException e) {
+            assertThat(e).hasMessageContainingAll("upgrade it", "--plaintext");
+            return "too old";
         }
     }
 

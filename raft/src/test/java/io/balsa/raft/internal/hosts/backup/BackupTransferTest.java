@@ -10,6 +10,7 @@ import io.balsa.raft.internal.core.SnapshotMetadata;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.storage.backup.BackupFile;
+import io.balsa.raft.internal.storage.backup.MemberNotes;
 import io.balsa.raft.internal.storage.snapshot.SnapshotEncoder;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
@@ -94,8 +95,10 @@ class BackupTransferTest {
             RaftService earlier = request -> request instanceof ClientRequest.ForPart
                     ? CompletableFuture.completedFuture(response)
                     : sending(snapshot.toByteArray()).submit(request);
-            BackupFile saved = BackupTransfer.save(earlier, "a", temporary.resolve("backup"), EncryptionKeys.NONE);
+            BackupFile saved = BackupTransfer.saveGroup(
+                    earlier, "a", temporary.resolve("backup"), EncryptionKeys.NONE, Optional.empty());
             assertThat(saved.origin().catalogEntry()).isEmpty();
+            assertThat(saved.origin().notes()).isEqualTo(MemberNotes.NONE);
         }
     }
 
@@ -103,7 +106,7 @@ class BackupTransferTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void aWholeBackupIsForItsOwnerOnly() throws Exception {
         Path file = temporary.resolve("backup");
-        BackupFile saved = BackupTransfer.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
+        BackupFile saved = BackupTransfer.save(sending(snapshot.toByteArray()), file, EncryptionKeys.NONE);
         assertThat(saved.metadata().index()).isEqualTo(7);
         assertThat(BackupFile.open(file).origin()).isEqualTo(saved.origin());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -114,11 +117,11 @@ class BackupTransferTest {
     @Test
     void aDamagedSnapshotReplacesNoEarlierBackup() throws Exception {
         Path file = temporary.resolve("backup");
-        BackupTransfer.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
+        BackupTransfer.save(sending(snapshot.toByteArray()), file, EncryptionKeys.NONE);
         byte[] earlier = Files.readAllBytes(file);
         byte[] damaged = snapshot.toByteArray();
         damaged[2 * PART] ^= 1;
-        assertThatThrownBy(() -> BackupTransfer.save(sending(damaged), "", file, EncryptionKeys.NONE))
+        assertThatThrownBy(() -> BackupTransfer.save(sending(damaged), file, EncryptionKeys.NONE))
                 .hasMessageContaining("is damaged");
         assertThat(file).hasBinaryContent(earlier);
         assertThat(temporary.toFile().list()).containsExactly("backup");
@@ -132,7 +135,7 @@ class BackupTransferTest {
                         ? CompletableFuture.completedFuture(new ClientResponse.NotLeader(Optional.empty()))
                         : sending(snapshot.toByteArray()).submit(request);
         BackupTransfer.Attempt attempt =
-                () -> BackupTransfer.save(electing, "", temporary.resolve("backup"), EncryptionKeys.NONE);
+                () -> BackupTransfer.save(electing, temporary.resolve("backup"), EncryptionKeys.NONE);
 
         assertThatThrownBy(() -> BackupTransfer.throughElection(Duration.ZERO, attempt))
                 .hasMessageContaining("reaches no leader");
@@ -147,7 +150,7 @@ class BackupTransferTest {
     void anOlderServerIsNamedAsTheReason() {
         Path file = temporary.resolve("backup");
         assertThatThrownBy(() -> BackupTransfer.save(
-                        request -> CompletableFuture.completedFuture(status()), "", file, EncryptionKeys.NONE))
+                        request -> CompletableFuture.completedFuture(status()), file, EncryptionKeys.NONE))
                 .hasMessageContaining("earlier version of Balsa, which can't send a backup");
         assertThat(file).doesNotExist();
     }

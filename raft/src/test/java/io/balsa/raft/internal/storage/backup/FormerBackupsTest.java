@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.core.SnapshotMetadata;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +31,58 @@ class FormerBackupsTest {
     void aLogThatHasGoneBackInAnyRespectIsAnother(long index, long term, long timeMillis, boolean continues) {
         assertThat(FormerBackups.mayContinue(FORMER, new SnapshotMetadata(index, term, timeMillis, MEMBERS)))
                 .isEqualTo(continues);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1 n2, '', n1 n2, '', true",
+        "n1, '', n1 n2, '', true",
+        "n1, '', n2, n1, true",
+        "n2, n1, n3, n1 n2, true",
+        "n1, '', n2, '', false",
+        "n1 n2, '', n1, '', false",
+        "n2, n1, n2, '', false",
+        "n2, n1, n1 n2, '', false"
+    })
+    void aMemberLeavesOnlyByBeingRemoved(
+            String members, String removed, String laterMembers, String laterRemoved, boolean continues) {
+        assertThat(FormerBackups.mayContinue(group(members, removed), group(laterMembers, laterRemoved)))
+                .isEqualTo(continues);
+    }
+
+    private static Configuration group(String members, String removed) {
+        return new Configuration(
+                words(members).map(NodeId::of).toList(),
+                List.of(),
+                List.of(),
+                words(removed).map(NodeId::of).toList(),
+                Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "store.n1=a store.n2=b, store.n1=a store.n2=b, false",
+        "store.n1=a store.n2=b, store.n1=c store.n2=d, true",
+        "store.n1=a store.n2=b, store.n2=d store.n3=e, true",
+        // A host has lost its disk, and its replica is not yet replaced.
+        "store.n1=a store.n2=b, store.n1=c store.n2=b, false",
+        "store.n1=a, store.n2=b, false",
+        "store.n1=a incarnation=0, store.n1=a incarnation=0, false",
+        "store.n1=a incarnation=0, store.n1=a incarnation=1, true",
+        // The last release has sent or saved one of them.
+        "'', store.n1=a incarnation=1, false",
+        "store.n1=a incarnation=1, '', false"
+    })
+    void onlyFactsOfBothBackupsProveAnotherGroup(String former, String saved, boolean isOther) {
+        assertThat(notes(former).isOfOtherGroupThan(notes(saved))).isEqualTo(isOther);
+    }
+
+    private static MemberNotes notes(String lines) {
+        return MemberNotes.decode(lines.replace(' ', '\n').getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Stream<String> words(String text) {
+        return Stream.of(text.split(" ")).filter(word -> !word.isEmpty());
     }
 
     @Test

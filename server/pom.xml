@@ -80,15 +80,11 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-simulation</artifactId>
-      <!-- Only DiskStateCheck needs these. -->
+      <!-- Only DiskStateCheck needs this. -->
       <exclusions>
         <exclusion>
           <groupId>net.bytebuddy</groupId>
           <artifactId>byte-buddy-agent</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.ow2.asm</groupId>
-          <artifactId>asm</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

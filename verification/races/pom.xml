@@ -40,15 +40,11 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-simulation</artifactId>
       <scope>test</scope>
-      <!-- Lincheck has its own versions. -->
+      <!-- Lincheck has its own version. -->
       <exclusions>
         <exclusion>
           <groupId>net.bytebuddy</groupId>
           <artifactId>byte-buddy-agent</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.ow2.asm</groupId>
-          <artifactId>asm</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -58,15 +54,11 @@
       <version>${project.version}</version>
       <type>${balsa.test.jar.type}</type>
       <scope>test</scope>
-      <!-- Lincheck has its own versions. -->
+      <!-- Lincheck has its own version. -->
       <exclusions>
         <exclusion>
           <groupId>net.bytebuddy</groupId>
           <artifactId>byte-buddy-agent</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.ow2.asm</groupId>
-          <artifactId>asm</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

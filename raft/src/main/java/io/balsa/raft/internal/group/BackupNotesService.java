@@ -50,7 +50,8 @@ public record BackupNotesService(
         for (NodeId member : node.members().members()) {
             storeOf.apply(member).ifPresent(store -> stores.put(member.value(), store));
         }
-        String warning = new BackupWarnings(node).at(ByteBuffer.wrap(index).getLong()).orElse("");
+        String warning =
+                new BackupWarnings(node).at(ByteBuffer.wrap(index).getLong()).orElse("");
         return new ClientResponse.Answer(0, new MemberNotes(stores, incarnation, warning).encode());
     }
 

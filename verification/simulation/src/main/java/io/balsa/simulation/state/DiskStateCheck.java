@@ -28,8 +28,8 @@ import java.util.random.RandomGenerator;
  * {@code apply}, and two writes inside a callback of a JDK type. Each call pauses at most twice per batch, so later iterations
  * of a loop are not checked.
  *
- * <p>{@code -XX:+EnableDynamicAgentLoading} silences the JVM's warning about the agent. If it can't attach,
- * the check logs a warning, and pauses only between commands.
+ * <p>{@code -XX:+EnableDynamicAgentLoading} silences the JVM's warning about the agent. If it can't attach, or can't
+ * change one of the store's classes, the check fails; see {@link #withoutInstrumentation()}.
  *
  * @param <S> the type of the store
  */
@@ -41,6 +41,7 @@ public final class DiskStateCheck<S extends DiskState> {
     private final DiskState.Opener<S> opener;
     private final Map<String, Function<RandomGenerator, byte[]>> commands = new LinkedHashMap<>();
     private final Map<String, Function<? super S, ?>> reads = new LinkedHashMap<>();
+    private boolean instruments = true;
 
     private DiskStateCheck(DiskState.Opener<S> opener) {
         this.opener = opener;
@@ -73,6 +74,16 @@ public final class DiskStateCheck<S extends DiskState> {
         return this;
     }
 
+    /**
+     * Attaches no Java agent, for a JVM that allows none, or a store whose classes can't be changed. During {@code
+     * apply}, the check then copies the directory only when the store takes a command from its list. So it misses two
+     * writes after the last command, such as a position that is saved apart from the data.
+     */
+    public DiskStateCheck<S> withoutInstrumentation() {
+        instruments = false;
+        return this;
+    }
+
     /** Runs this many seeds, or the one that the system property {@code balsa.seed} names; see {@link #run(Seeds)}. */
     public void run(long seeds) {
         run(Seeds.upTo(seeds));
@@ -82,14 +93,14 @@ public final class DiskStateCheck<S extends DiskState> {
      * Runs these seeds on the calling thread.
      *
      * @throws SimulationFailure at the first difference, or exception of the store
-     * @throws IllegalStateException if there is no command or no read
+     * @throws IllegalStateException if there is no command or no read, or the store can't be instrumented
      */
     public void run(Seeds seeds) {
         if (commands.isEmpty() || reads.isEmpty()) {
             throw new IllegalStateException("a check needs a command and a read");
         }
         for (long seed = seeds.first(); seed < seeds.first() + seeds.count(); seed++) {
-            try (StoreRun<S> run = new StoreRun<>(seed, opener, reads)) {
+            try (StoreRun<S> run = new StoreRun<>(seed, opener, reads, instruments)) {
                 run.check(commands);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -3,6 +3,7 @@ package io.balsa.simulation.state;
 import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.port.DiskState;
 import io.balsa.simulation.internal.state.CrashPoints;
+import io.balsa.simulation.internal.state.NotInstrumentedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -43,6 +45,7 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
     private final SplittableRandom random;
     private final DiskState.Opener<S> opener;
     private final Map<String, Function<? super S, ?>> reads;
+    private final boolean instruments;
     private final Path root = Files.createTempDirectory("balsa-store-check");
     private final List<Entry> log = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
@@ -52,17 +55,21 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
     private int position;
     private int synced;
 
-    StoreRun(long seed, DiskState.Opener<S> opener, Map<String, Function<? super S, ?>> reads) throws IOException {
+    StoreRun(long seed, DiskState.Opener<S> opener, Map<String, Function<? super S, ?>> reads, boolean instruments)
+            throws IOException {
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.opener = opener;
         this.reads = reads;
+        this.instruments = instruments;
     }
 
     void check(Map<String, Function<RandomGenerator, byte[]>> commands) {
         try {
             record(commands);
-            CrashPoints.addTo(store.getClass());
+            if (instruments) {
+                CrashPoints.addTo(store.getClass());
+            }
             steps.clear();
             open(Files.createDirectory(newPath()), "open an empty store");
             applyBatch(true);
@@ -70,6 +77,8 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
                 applyBatch(false);
                 disturb();
             }
+        } catch (NotInstrumentedException notTheStoresFault) {
+            throw notTheStoresFault;
         } catch (Exception e) {
             SimulationFailure failure = failure("the store throws " + e);
             failure.initCause(e);
@@ -152,7 +161,9 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
                 return commands.size();
             }
         };
-        List<String> results = textsOf(CrashPoints.during(() -> store.apply(watched, positionOf(end)), crashPoint));
+        Callable<List<byte[]>> apply = () -> store.apply(watched, positionOf(end));
+        // Another check may have instrumented the store's classes, which must not change the course of this seed.
+        List<String> results = textsOf(instruments ? CrashPoints.during(apply, crashPoint) : apply.call());
         List<String> expected =
                 entries.stream().flatMap(entry -> entry.results().stream()).toList();
         require(

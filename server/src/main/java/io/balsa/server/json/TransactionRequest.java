@@ -11,7 +11,6 @@ import io.balsa.statemachine.transaction.TransactionClient;
 import io.balsa.statemachine.transaction.TransactionResult;
 import io.balsa.statemachine.transaction.Transactions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -248,27 +247,25 @@ public record TransactionRequest(List<Part<Condition>> when, List<Part<Action>> 
     }
 
     private static Map<String, Object> json(ActionResult result, long revision) {
-        if (result instanceof ActionResult.Written written) {
-            return KeyJson.written(written.key(), revision);
-        } else if (result instanceof ActionResult.Found found) {
-            return KeyJson.of(found.key(), found.value());
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        if (result instanceof ActionResult.Deleted deleted) {
-            json.put("key", deleted.key());
-            json.put("deleted", deleted.existed());
-        } else if (result instanceof ActionResult.Counted counted) {
-            json.put("name", counted.counter().name());
-            json.put("before", counted.before());
-            json.put("value", counted.after());
-        } else if (result instanceof ActionResult.Released released) {
-            json.put("name", released.lock().name());
-            json.put("released", true);
-        } else if (result instanceof ActionResult.Deregistered deregistered) {
-            json.put("name", deregistered.name());
-            json.put("id", deregistered.id());
-            json.put("deregistered", deregistered.existed());
-        }
-        return json;
+        return switch (result) {
+            case ActionResult.Written written -> KeyJson.written(written.key(), revision);
+            case ActionResult.Found found -> KeyJson.of(found.key(), found.value());
+            case ActionResult.Deleted deleted ->
+                new JsonObject().with("key", deleted.key()).with("deleted", deleted.existed());
+            case ActionResult.Counted counted ->
+                new JsonObject()
+                        .with("name", counted.counter().name())
+                        .with("before", counted.before())
+                        .with("value", counted.after());
+            case ActionResult.Released released ->
+                new JsonObject().with("name", released.lock().name()).with("released", true);
+            case ActionResult.Deregistered deregistered ->
+                new JsonObject()
+                        .with("name", deregistered.name())
+                        .with("id", deregistered.id())
+                        .with("deregistered", deregistered.existed());
+            case ActionResult.Acquired _, ActionResult.Registered _ ->
+                throw new IllegalStateException("a request has no action with the result " + result);
+        };
     }
 }

@@ -97,22 +97,19 @@ public final class TxnCommand extends ClusterCommand {
     }
 
     private List<String> row(ActionResult result) {
-        if (result instanceof ActionResult.Written written) {
-            return List.of(written.key(), "written");
-        } else if (result instanceof ActionResult.Deleted deleted) {
-            return List.of(deleted.key(), deleted.existed() ? "deleted" : "had no value");
-        } else if (result instanceof ActionResult.Found found) {
-            return List.of(
-                    found.key(),
-                    found.value().map(value -> Output.cell(value.value())).orElse("has no value"));
-        } else if (result instanceof ActionResult.Counted counted) {
-            return List.of(counted.counter().name(), Long.toString(counted.after()));
-        } else if (result instanceof ActionResult.Released released) {
-            return List.of(released.lock().name(), "released");
-        } else if (result instanceof ActionResult.Deregistered removed) {
-            return List.of(
-                    removed.name() + " " + removed.id(), removed.existed() ? "deregistered" : "was not registered");
-        }
-        return List.of(result.toString(), "");
+        return switch (result) {
+            case ActionResult.Written written -> List.of(written.key(), "written");
+            case ActionResult.Deleted deleted -> List.of(deleted.key(), deleted.existed() ? "deleted" : "had no value");
+            case ActionResult.Found found ->
+                List.of(
+                        found.key(),
+                        found.value().map(value -> Output.cell(value.value())).orElse("has no value"));
+            case ActionResult.Counted counted -> List.of(counted.counter().name(), Long.toString(counted.after()));
+            case ActionResult.Released released -> List.of(released.lock().name(), "released");
+            case ActionResult.Deregistered removed ->
+                List.of(removed.name() + " " + removed.id(), removed.existed() ? "deregistered" : "was not registered");
+            case ActionResult.Acquired _, ActionResult.Registered _ ->
+                throw new IllegalStateException("the command has no action with the result " + result);
+        };
     }
 }

@@ -158,20 +158,15 @@ public final class Demands {
 
     /** What this request needs. */
     public static Demand of(ClientRequest request) {
-        if (request instanceof ClientRequest.Propose propose) {
-            return ofCommand(propose.command());
-        } else if (request instanceof ClientRequest.Read read) {
-            return ofQuery(read.query());
-        } else if (request instanceof ClientRequest.Status) {
-            return new Demand("status", "", EACH_USER);
-        } else if (request instanceof ClientRequest.SnapshotPart) {
-            return new Demand("backup save", "", ADMINISTER);
-        } else if (request instanceof ClientRequest.ChangeMembership) {
-            return new Demand("member change", "", ADMINISTER);
-        } else if (request instanceof ClientRequest.TransferLeadership) {
-            return new Demand("leader transfer", "", ADMINISTER);
-        }
-        return new Demand("unknown", "", ADMINISTER);
+        return switch (request) {
+            case ClientRequest.Propose propose -> ofCommand(propose.command());
+            case ClientRequest.Read read -> ofQuery(read.query());
+            case ClientRequest.Status _ -> new Demand("status", "", EACH_USER);
+            case ClientRequest.SnapshotPart _ -> administer("backup save", "");
+            case ClientRequest.ChangeMembership _ -> administer("member change", "");
+            case ClientRequest.TransferLeadership _ -> administer("leader transfer", "");
+            case ClientRequest.ForPart _, ClientRequest.Forward _ -> administer("unknown", "");
+        };
     }
 
     /** What a command of the state machine needs. */

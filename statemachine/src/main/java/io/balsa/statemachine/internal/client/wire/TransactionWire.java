@@ -34,36 +34,37 @@ public final class TransactionWire {
     public static io.balsa.statemachine.internal.proto.Condition toProto(Condition condition) {
         io.balsa.statemachine.internal.proto.Condition.Builder message =
                 io.balsa.statemachine.internal.proto.Condition.newBuilder();
-        if (condition instanceof Condition.KeyExists key) {
-            message.setKey(KeyCondition.newBuilder().setKey(key.key()).setExists(key.exists()));
-        } else if (condition instanceof Condition.KeyHasRevision key) {
-            message.setKey(KeyCondition.newBuilder().setKey(key.key()).setRevision(key.revision()));
-        } else if (condition instanceof Condition.KeyHasVersion key) {
-            message.setKey(KeyCondition.newBuilder().setKey(key.key()).setVersion(key.version()));
-        } else if (condition instanceof Condition.KeyHasValue key) {
-            message.setKey(KeyCondition.newBuilder().setKey(key.key()).setValue(RequestChecks.value(key.value())));
-        } else if (condition instanceof Condition.KeysUnchanged keys) {
-            message.setKeys(KeysCondition.newBuilder()
-                    .setPrefix(keys.prefix())
-                    .setRevision(keys.revision())
-                    .setCount(keys.count()));
-        } else if (condition instanceof Condition.LockFree lock) {
-            message.setLock(LockCondition.newBuilder().setName(lock.name()).setFree(true));
-        } else if (condition instanceof Condition.LockHeld held) {
-            message.setLock(LockCondition.newBuilder()
-                    .setName(held.lock().name())
-                    .setHeldBy(LockCondition.Holder.newBuilder()
-                            .setSession(held.lock().session())
-                            .setHolder(held.lock().holder())
-                            .setToken(held.lock().token())));
-        } else if (condition instanceof Condition.CounterIs counter) {
-            message.setCounter(on(counter.counter()).setValue(counter.value()));
-        } else if (condition instanceof Condition.CounterAtLeast counter) {
-            message.setCounter(on(counter.counter()).setAtLeast(counter.value()));
-        } else if (condition instanceof Condition.ServiceRegistered service) {
-            message.setService(on(service.name(), service.id()).setExists(service.registered()));
-        } else if (condition instanceof Condition.ServiceHasRegistration service) {
-            message.setService(on(service.name(), service.id()).setRegistrationIndex(service.index()));
+        switch (condition) {
+            case Condition.KeyExists key ->
+                message.setKey(KeyCondition.newBuilder().setKey(key.key()).setExists(key.exists()));
+            case Condition.KeyHasRevision key ->
+                message.setKey(KeyCondition.newBuilder().setKey(key.key()).setRevision(key.revision()));
+            case Condition.KeyHasVersion key ->
+                message.setKey(KeyCondition.newBuilder().setKey(key.key()).setVersion(key.version()));
+            case Condition.KeyHasValue key ->
+                message.setKey(KeyCondition.newBuilder().setKey(key.key()).setValue(RequestChecks.value(key.value())));
+            case Condition.KeysUnchanged keys ->
+                message.setKeys(KeysCondition.newBuilder()
+                        .setPrefix(keys.prefix())
+                        .setRevision(keys.revision())
+                        .setCount(keys.count()));
+            case Condition.LockFree lock ->
+                message.setLock(LockCondition.newBuilder().setName(lock.name()).setFree(true));
+            case Condition.LockHeld(LockId lock) ->
+                message.setLock(LockCondition.newBuilder()
+                        .setName(lock.name())
+                        .setHeldBy(LockCondition.Holder.newBuilder()
+                                .setSession(lock.session())
+                                .setHolder(lock.holder())
+                                .setToken(lock.token())));
+            case Condition.CounterIs counter ->
+                message.setCounter(on(counter.counter()).setValue(counter.value()));
+            case Condition.CounterAtLeast counter ->
+                message.setCounter(on(counter.counter()).setAtLeast(counter.value()));
+            case Condition.ServiceRegistered service ->
+                message.setService(on(service.name(), service.id()).setExists(service.registered()));
+            case Condition.ServiceHasRegistration service ->
+                message.setService(on(service.name(), service.id()).setRegistrationIndex(service.index()));
         }
         return message.build();
     }
@@ -84,37 +85,38 @@ public final class TransactionWire {
     public static io.balsa.statemachine.internal.proto.Action toProto(Action action, LongSupplier holders) {
         io.balsa.statemachine.internal.proto.Action.Builder message =
                 io.balsa.statemachine.internal.proto.Action.newBuilder();
-        if (action instanceof Action.Put put) {
-            Put.Builder command = Put.newBuilder().setKey(put.key()).setValue(RequestChecks.value(put.value()));
-            put.lifetime().ifPresent(lifetime -> command.setLifetime(Wire.lifetime(lifetime)));
-            message.setPut(command);
-        } else if (action instanceof Action.Delete delete) {
-            message.setDelete(Delete.newBuilder().setKey(delete.key()));
-        } else if (action instanceof Action.Get get) {
-            message.setGetKey(GetKey.newBuilder().setKey(get.key()));
-        } else if (action instanceof Action.GetCounter get) {
-            message.setGetCounter(GetCounter.newBuilder()
-                    .setKind(kind(get.counter()))
-                    .setName(get.counter().name()));
-        } else if (action instanceof Action.Add add) {
-            AddToCounter.Builder change = AddToCounter.newBuilder().setDelta(add.delta());
-            add.floor().ifPresent(floor -> change.setHasFloor(true).setFloor(floor));
-            message.setUpdateCounter(update(add.counter()).setAdd(change));
-        } else if (action instanceof Action.SetCounter set) {
-            message.setUpdateCounter(update(set.counter()).setSet(set.value()));
-        } else if (action instanceof Action.Acquire acquire) {
-            message.setAcquireLock(LockWire.acquire(acquire.request(), holders.getAsLong(), 0));
-        } else if (action instanceof Action.Release release) {
-            message.setReleaseLock(ReleaseLock.newBuilder()
-                    .setName(release.lock().name())
-                    .setOwnerSession(release.lock().session())
-                    .setHolder(release.lock().holder())
-                    .setToken(release.lock().token()));
-        } else if (action instanceof Action.Register register) {
-            message.setRegisterService(RegisterService.newBuilder().setInstance(Wire.toProto(register.instance())));
-        } else if (action instanceof Action.Deregister deregister) {
-            message.setDeregisterService(
-                    DeregisterService.newBuilder().setName(deregister.name()).setId(deregister.id()));
+        switch (action) {
+            case Action.Put put -> {
+                Put.Builder command = Put.newBuilder().setKey(put.key()).setValue(RequestChecks.value(put.value()));
+                put.lifetime().ifPresent(lifetime -> command.setLifetime(Wire.lifetime(lifetime)));
+                message.setPut(command);
+            }
+            case Action.Delete delete -> message.setDelete(Delete.newBuilder().setKey(delete.key()));
+            case Action.Get get -> message.setGetKey(GetKey.newBuilder().setKey(get.key()));
+            case Action.GetCounter(CounterName counter) ->
+                message.setGetCounter(
+                        GetCounter.newBuilder().setKind(kind(counter)).setName(counter.name()));
+            case Action.Add add -> {
+                AddToCounter.Builder change = AddToCounter.newBuilder().setDelta(add.delta());
+                add.floor().ifPresent(floor -> change.setHasFloor(true).setFloor(floor));
+                message.setUpdateCounter(update(add.counter()).setAdd(change));
+            }
+            case Action.SetCounter set ->
+                message.setUpdateCounter(update(set.counter()).setSet(set.value()));
+            case Action.Acquire acquire ->
+                message.setAcquireLock(LockWire.acquire(acquire.request(), holders.getAsLong(), 0));
+            case Action.Release(LockId lock) ->
+                message.setReleaseLock(ReleaseLock.newBuilder()
+                        .setName(lock.name())
+                        .setOwnerSession(lock.session())
+                        .setHolder(lock.holder())
+                        .setToken(lock.token()));
+            case Action.Register register ->
+                message.setRegisterService(RegisterService.newBuilder().setInstance(Wire.toProto(register.instance())));
+            case Action.Deregister deregister ->
+                message.setDeregisterService(DeregisterService.newBuilder()
+                        .setName(deregister.name())
+                        .setId(deregister.id()));
         }
         return message.build();
     }
@@ -134,39 +136,55 @@ public final class TransactionWire {
             io.balsa.statemachine.internal.proto.ActionResult result,
             Outcome outcome) {
         Result done = result.getCommand();
-        if (action instanceof Action.Put put && done.hasWritten()) {
-            return new ActionResult.Written(put.key());
-        } else if (action instanceof Action.Delete delete && done.hasDeleted()) {
-            return new ActionResult.Deleted(delete.key(), done.getDeleted().getExisted());
-        } else if (action instanceof Action.Get get && result.hasKeyState()) {
-            return new ActionResult.Found(get.key(), Wire.keyValue(get.key(), result.getKeyState()));
-        } else if (action instanceof Action.GetCounter get && result.hasCounterState()) {
-            long value = result.getCounterState().getValue();
-            return new ActionResult.Counted(get.counter(), value, value);
-        } else if (action instanceof Action.Add add && done.hasCounterUpdated()) {
-            return counted(add.counter(), done);
-        } else if (action instanceof Action.SetCounter set && done.hasCounterUpdated()) {
-            return counted(set.counter(), done);
-        } else if (action instanceof Action.Acquire acquire && done.hasLockGranted()) {
-            LockId id = new LockId(
-                    acquire.request().name(),
-                    outcome.session(),
-                    sent.getAcquireLock().getHolder(),
-                    done.getLockGranted().getToken());
-            return new ActionResult.Acquired(new LockGrant(id, acquire.request().ttl(), outcome.sentNanos()));
-        } else if (action instanceof Action.Release release && done.hasLockReleased()) {
-            return new ActionResult.Released(
-                    release.lock(), done.getLockReleased().getRemainingCount());
-        } else if (action instanceof Action.Register register && done.hasServiceRegistered()) {
-            return new ActionResult.Registered(
-                    register.instance().name(), register.instance().id());
-        } else if (action instanceof Action.Deregister deregister && done.hasServiceDeregistered()) {
-            return new ActionResult.Deregistered(
-                    deregister.name(),
-                    deregister.id(),
-                    done.getServiceDeregistered().getExisted());
+        if (!isResultOf(action, result)) {
+            throw Wire.unexpected(WHAT, result.getResultCase() + " for " + action);
         }
-        throw Wire.unexpected(WHAT, result.getResultCase() + " for " + action);
+        return switch (action) {
+            case Action.Put put -> new ActionResult.Written(put.key());
+            case Action.Delete delete ->
+                new ActionResult.Deleted(delete.key(), done.getDeleted().getExisted());
+            case Action.Get get -> new ActionResult.Found(get.key(), Wire.keyValue(get.key(), result.getKeyState()));
+            case Action.GetCounter get -> {
+                long value = result.getCounterState().getValue();
+                yield new ActionResult.Counted(get.counter(), value, value);
+            }
+            case Action.Add add -> counted(add.counter(), done);
+            case Action.SetCounter set -> counted(set.counter(), done);
+            case Action.Acquire acquire -> {
+                LockId id = new LockId(
+                        acquire.request().name(),
+                        outcome.session(),
+                        sent.getAcquireLock().getHolder(),
+                        done.getLockGranted().getToken());
+                yield new ActionResult.Acquired(
+                        new LockGrant(id, acquire.request().ttl(), outcome.sentNanos()));
+            }
+            case Action.Release release ->
+                new ActionResult.Released(release.lock(), done.getLockReleased().getRemainingCount());
+            case Action.Register register ->
+                new ActionResult.Registered(
+                        register.instance().name(), register.instance().id());
+            case Action.Deregister deregister ->
+                new ActionResult.Deregistered(
+                        deregister.name(),
+                        deregister.id(),
+                        done.getServiceDeregistered().getExisted());
+        };
+    }
+
+    private static boolean isResultOf(Action action, io.balsa.statemachine.internal.proto.ActionResult result) {
+        Result done = result.getCommand();
+        return switch (action) {
+            case Action.Put _ -> done.hasWritten();
+            case Action.Delete _ -> done.hasDeleted();
+            case Action.Get _ -> result.hasKeyState();
+            case Action.GetCounter _ -> result.hasCounterState();
+            case Action.Add _, Action.SetCounter _ -> done.hasCounterUpdated();
+            case Action.Acquire _ -> done.hasLockGranted();
+            case Action.Release _ -> done.hasLockReleased();
+            case Action.Register _ -> done.hasServiceRegistered();
+            case Action.Deregister _ -> done.hasServiceDeregistered();
+        };
     }
 
     private static ActionResult.Counted counted(CounterName counter, Result done) {

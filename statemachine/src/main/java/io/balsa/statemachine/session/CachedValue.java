@@ -20,7 +20,7 @@ public final class CachedValue<T> implements Supplier<T> {
 
     CachedValue(String key, ValueType<T> type, T fallback, CacheListeners all) {
         this.key = key;
-        this.listeners = all.of("the value of '" + key + "'", (missed, later) -> later);
+        this.listeners = all.ofValue("the value of '" + key + "'");
         this.type = type;
         this.fallback = fallback;
         this.present = fallback;

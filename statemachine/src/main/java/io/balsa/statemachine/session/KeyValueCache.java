@@ -60,7 +60,7 @@ public final class KeyValueCache implements AutoCloseable {
 
     private KeyValueCache(KeyValues values, String prefix) {
         this.prefix = prefix;
-        this.listeners = allListeners.of("the cache of '" + prefix + "…'", KeyValueCache::union);
+        this.listeners = allListeners.ofNames("the cache of '" + prefix + "…'");
         this.watch = values.watch(KeyRange.of(prefix), new KeyChangeListener() {
             @Override
             public void onChanges(KeyChanges changes) {
@@ -217,8 +217,9 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Calls a listener after changes. The listeners of a cache run one at a time, and later changes wait for them. One
-     * that throws gets the same names again, after 100 ms to 10 s or with the next change.
+     * Calls a listener after changes. The listeners of a cache run one at a time, and later changes wait for them. If
+     * the listener throws, it gets each of those names again in a call of its own, after 100 ms to 10 s, or at once
+     * when that name changes again. Other names arrive without them, so one bad value does not block the listener.
      *
      * @param listener gets the names whose value has changed, also those that have none any more
      */
@@ -261,12 +262,6 @@ public final class KeyValueCache implements AutoCloseable {
             listeners.call(Collections.unmodifiableSet(changed));
         }
         isTellingOfLoading = false;
-    }
-
-    private static Set<String> union(Set<String> missed, Set<String> later) {
-        Set<String> names = new TreeSet<>(missed);
-        names.addAll(later);
-        return Collections.unmodifiableSet(names);
     }
 
     /** Ends the cache. Its values stay as they are. Closing twice does nothing. */

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.internal.local.TestCluster;
+import io.balsa.statemachine.transaction.Transactions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -129,9 +133,34 @@ class KeyValueCacheTest {
             Awaitility.await().until(() -> healthy.size() == 5);
             isBroken.set(false);
 
-            Awaitility.await().until(() -> accepted.size() >= 2);
-            assertThat(accepted).containsExactlyInAnyOrder("off", Set.of("payments", "other"));
+            Awaitility.await().until(() -> accepted.size() >= 3);
+            assertThat(accepted).containsExactlyInAnyOrder("off", Set.of("payments"), Set.of("other"));
             assertThat(healthy).containsExactly("slow", Set.of("payments"), "off", Set.of("payments"), Set.of("other"));
+        }
+    }
+
+    @Test
+    void oneBadValueDoesNotBlockTheListener() {
+        try (KeyValueCache cache = KeyValueCache.open(client.keyValues(), "mistyped/")) {
+            Map<String, Integer> applied = new ConcurrentHashMap<>();
+            cache.onChange(names -> {
+                Map<String, Integer> parsed = new HashMap<>();
+                names.forEach(name -> parsed.put(
+                        name, Integer.valueOf(cache.get(name).orElseThrow().text())));
+                applied.putAll(parsed);
+            });
+
+            client.transaction()
+                    .then(Transactions.put("mistyped/bad", "ten"), Transactions.put("mistyped/beside", "1"))
+                    .commit();
+            for (int i = 0; i < 5; i++) {
+                put("mistyped/later" + i, Integer.toString(i));
+            }
+            Awaitility.await().until(() -> applied.size() == 6);
+            assertThat(applied).containsKey("beside").doesNotContainKey("bad");
+
+            put("mistyped/bad", "10");
+            Awaitility.await().untilAsserted(() -> assertThat(applied).containsEntry("bad", 10));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.client;
 
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
@@ -11,7 +10,6 @@ import java.util.function.Consumer;
  */
 public final class RedeliveringListener<T> implements Consumer<T> {
     private final Consumer<? super T> listener;
-    private final BinaryOperator<T> merge;
     private final Redelivery redelivery;
 
     /** What the listener threw on, or null. Only the owner's calls use it. */
@@ -24,29 +22,18 @@ public final class RedeliveringListener<T> implements Consumer<T> {
      * @param inTurn runs a task between the owner's calls
      */
     public RedeliveringListener(String subject, Consumer<? super T> listener, Consumer<Runnable> inTurn) {
-        this(subject, listener, inTurn, (earlier, later) -> later);
-    }
-
-    /** @param merge adds what the listener has missed to a later state, which would not include it otherwise */
-    public RedeliveringListener(
-            String subject, Consumer<? super T> listener, Consumer<Runnable> inTurn, BinaryOperator<T> merge) {
         this.listener = listener;
-        this.merge = merge;
         this.redelivery = new Redelivery(subject, () -> inTurn.accept(this::redeliver));
-    }
-
-    @Override
-    public void accept(T state) {
-        deliver(missed == null ? state : merge.apply(missed, state));
     }
 
     private void redeliver() {
         if (missed != null && !isClosed) {
-            deliver(missed);
+            accept(missed);
         }
     }
 
-    private void deliver(T state) {
+    @Override
+    public void accept(T state) {
         missed = null;
         try {
             listener.accept(state);

@@ -1,0 +1,114 @@
+package io.balsa.statemachine.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The test's thread runs each turn of the retries, so it decides what happens between them. */
+class ChangedNamesListenerTest {
+    private record Turn(Runnable task, CompletableFuture<Void> done) {}
+
+    private final BlockingQueue<Turn> turns = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+    private final Set<String> bad = new HashSet<>();
+    private final List<Set<String>> calls = new ArrayList<>();
+    private final ChangedNamesListener listener = new ChangedNamesListener("the test", this::onChange, this::inTurn);
+
+    private void onChange(Set<String> names) {
+        calls.add(names);
+        if (!Collections.disjoint(names, bad)) {
+            throw new AssertionError("a mistyped value");
+        }
+    }
+
+    private void inTurn(Runnable task) {
+        Turn turn = new Turn(task, new CompletableFuture<>());
+        turns.add(turn);
+        CompletableFuture.anyOf(turn.done(), testEnded).join();
+    }
+
+    @AfterEach
+    void stopRetries() {
+        listener.close();
+        testEnded.complete(null);
+    }
+
+    private void change(String... names) {
+        listener.accept(new TreeSet<>(List.of(names)));
+    }
+
+    private void runTurn() throws InterruptedException {
+        Turn turn = turns.take();
+        turn.task().run();
+        turn.done().complete(null);
+    }
+
+    private Set<String> nextRetry() throws InterruptedException {
+        calls.clear();
+        while (calls.isEmpty()) {
+            runTurn();
+        }
+        return calls.removeFirst();
+    }
+
+    @Test
+    void newNamesArriveTogetherAndWithoutTheFailedOnes() {
+        bad.add("bad");
+        change("bad");
+        change("a", "b");
+        assertThat(calls).containsExactly(Set.of("bad"), Set.of("a", "b"));
+    }
+
+    @Test
+    void aFailedNameThatChangesArrivesAtOnceAndAlone() {
+        bad.add("bad");
+        change("bad");
+        change("a", "bad", "c");
+        assertThat(calls).containsExactly(Set.of("bad"), Set.of("a", "c"), Set.of("bad"));
+
+        calls.clear();
+        bad.clear();
+        change("bad");
+        change("a", "bad");
+        assertThat(calls).containsExactly(Set.of("bad"), Set.of("a", "bad"));
+    }
+
+    @Test
+    void eachFailedNameIsRetriedAloneUntilItIsAccepted() throws InterruptedException {
+        bad.add("b");
+        change("a", "b", "c");
+        assertThat(List.of(nextRetry(), nextRetry(), nextRetry(), nextRetry(), nextRetry()))
+                .containsExactly(Set.of("a"), Set.of("b"), Set.of("c"), Set.of("b"), Set.of("b"));
+    }
+
+    @Test
+    void aChangeBetweenTwoRetriesReplacesTheRetryOfItsName() throws InterruptedException {
+        bad.add("b");
+        change("a", "b", "c");
+        assertThat(nextRetry()).containsExactly("a");
+        bad.clear();
+        change("b", "d");
+        assertThat(calls).containsExactly(Set.of("d"), Set.of("b"));
+        assertThat(nextRetry()).containsExactly("c");
+    }
+
+    @Test
+    void closingEndsARoundOfRetries() throws InterruptedException {
+        bad.add("b");
+        change("a", "b");
+        assertThat(nextRetry()).containsExactly("a");
+        listener.close();
+        runTurn();
+        assertThat(calls).isEmpty();
+    }
+}

@@ -9,10 +9,12 @@ import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.raft.port.Credentials;
+import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.session.CompactedException;
 import io.balsa.statemachine.session.CounterOverflowException;
 import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import io.balsa.statemachine.session.UnicodeText;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Base64;
@@ -261,6 +263,9 @@ final class Gate implements AutoCloseable {
             return isAnonymous(call)
                     ? Page.error(401, "unauthenticated", cause.getMessage())
                     : Page.error(403, "denied", cause.getMessage());
+        } else if (cause instanceof NoSuchKeyException absent) {
+            return new ApiException(404, "not_found", absent.getMessage(), KeyJson.of(absent.key(), Optional.empty()))
+                    .page();
         } else if (cause instanceof CompactedException) {
             return Page.error(410, "compacted", cause.getMessage());
         } else if (cause instanceof CounterOverflowException) {

@@ -30,6 +30,12 @@ final class JsonTerms implements Terms {
     }
 
     @Override
+    public boolean flag(String name) {
+        known.add(name);
+        return fields.flag(name);
+    }
+
+    @Override
     public String text(String name) {
         known.add(name);
         return fields.text(name).orElseThrow(() -> missing(name));

@@ -16,6 +16,9 @@ interface Terms {
     /** Whether an optional part is there. */
     boolean hasOptional(String name);
 
+    /** Whether an optional part that is only a name is there, such as {@code keepLifetime}. */
+    boolean flag(String name);
+
     /** The text of a part. */
     String text(String name);
 

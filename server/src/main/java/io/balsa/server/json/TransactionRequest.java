@@ -36,6 +36,7 @@ public record TransactionRequest(List<Part<Condition>> when, List<Part<Action>> 
     private static final String WHEN = "when";
     private static final String THEN = "then";
     private static final String OTHERWISE = "otherwise";
+    private static final String KEEP_LIFETIME = "keepLifetime";
     /** The fields of a transaction in JSON. */
     public static final List<String> FIELDS = List.of(WHEN, THEN, OTHERWISE);
 
@@ -160,9 +161,7 @@ public record TransactionRequest(List<Part<Condition>> when, List<Part<Action>> 
             case "put" -> {
                 String key = terms.text(what);
                 byte[] value = terms.value("value");
-                return terms.hasOptional("ttl")
-                        ? Transactions.put(key, value, Lifetime.of(Durations.parse(terms.text("ttl"))))
-                        : Transactions.put(key, value);
+                return new Action.Put(key, value, lifetime(terms));
             }
             case "add", "set" -> {
                 String kind = terms.choose("counter", "latch");
@@ -192,6 +191,19 @@ public record TransactionRequest(List<Part<Condition>> when, List<Part<Action>> 
         }
     }
 
+    private static Optional<Lifetime> lifetime(Terms terms) {
+        boolean keeps = terms.flag(KEEP_LIFETIME);
+        if (!terms.hasOptional("ttl")) {
+            return keeps ? Optional.of(Lifetime.keep()) : Optional.empty();
+        }
+        Lifetime ttl = Lifetime.of(Durations.parse(terms.text("ttl")));
+        // Words may come in either order.
+        if (keeps || terms.flag(KEEP_LIFETIME)) {
+            throw new IllegalArgumentException("ttl and keepLifetime exclude each other");
+        }
+        return Optional.of(ttl);
+    }
+
     // ---- what it has done ------------------------------------------------------------------------------------------
 
     /** Executes the transaction. */
@@ -219,7 +231,8 @@ public record TransactionRequest(List<Part<Condition>> when, List<Part<Action>> 
                     List<Part<Action>> executed = executed(result);
                     int index = contents(executed).indexOf(failed);
                     return "nothing was changed, since action " + (index + 1) + " is impossible: "
-                            + executed.get(index).text().get();
+                            + executed.get(index).text().get()
+                            + (failed instanceof Action.Put ? "; the key has no value" : "");
                 }));
     }
 

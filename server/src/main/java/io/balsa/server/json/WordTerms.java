@@ -65,6 +65,11 @@ final class WordTerms implements Terms {
     }
 
     @Override
+    public boolean flag(String name) {
+        return hasOptional(name);
+    }
+
+    @Override
     public String text(String name) {
         return word("a text");
     }

@@ -36,6 +36,11 @@ public record ClientDoor(StateClient client) implements Door {
     }
 
     @Override
+    public boolean update(String key, String value) {
+        return SessionDoor.update(client.keyValues(), key, value);
+    }
+
+    @Override
     public boolean replace(String key, String expected, String value, String other) {
         return SessionDoor.replace(client, key, expected, value, other);
     }

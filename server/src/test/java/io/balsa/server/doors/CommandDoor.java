@@ -47,6 +47,12 @@ public record CommandDoor(List<String> options) implements Door {
     }
 
     @Override
+    public boolean update(String key, String value) {
+        return !run(List.of("kv", "put", "--keep-lifetime"), List.of(key, value))
+                .isEmpty();
+    }
+
+    @Override
     public boolean replace(String key, String expected, String value, String other) {
         return !run(
                         List.of("txn"),

@@ -16,6 +16,9 @@ public interface Door {
     /** Writes a value that is deleted after a time. */
     void put(String key, String value, Duration ttl);
 
+    /** Writes the value of a key, and keeps its lifetime. Returns false if it has no value. */
+    boolean update(String key, String value);
+
     /** Writes two keys in one step, if the first one has the expected value. Returns whether it had. */
     boolean replace(String key, String expected, String value, String other);
 

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.cap.CapClient;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.JarProcess;
+import io.balsa.statemachine.session.Lifetime;
+import io.balsa.statemachine.session.Session;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +58,10 @@ final class DoorStory implements AutoCloseable {
         // Some doors answer from the state of one node, which may miss the newest registrations.
         await().atMost(JarProcess.PATIENCE).until(() -> other.find(name).contains("1"));
         tellOfChanges(door, other, name + "/");
+        if (state != ClusterInState.State.DURING_AN_UPGRADE) {
+            // KeysDuringUpgradeIT tests how older members delay this.
+            tellOfKeptLifetime(door, name + " ephemeral");
+        }
         if (kind == DoorKind.COMMAND_LINE) {
             tellOfMaps();
             tellOfHealth();
@@ -81,6 +87,19 @@ final class DoorStory implements AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** A door updates a key that another client's session owns. */
+    private void tellOfKeptLifetime(Door door, String key) {
+        try (Session owner = Session.connect(cluster.addresses(), cluster.sessionOptions())) {
+            owner.keyValues().put(key, "first", Lifetime.session());
+            assertThat(door.update(key, "second")).isTrue();
+            assertThat(door.get(key)).contains("second");
+        }
+        assertThat(door.update(key, "third"))
+                .as("a key that has ended with its session")
+                .isFalse();
+        assertThat(door.get(key)).isEmpty();
     }
 
     /** Writes into a map that needs no quorum. Such maps have two doors: their Java client and the command line. */

@@ -39,6 +39,13 @@ public record HttpDoor(HttpApiClient client) implements Door {
     }
 
     @Override
+    public boolean update(String key, String value) {
+        Answer answer = client.send(
+                "PUT", "/v1/key?name=" + encoded(key), JsonWriter.write(Map.of("value", value, "keepLifetime", true)));
+        return answer.status() != 404 && successful(answer).json().containsKey("revision");
+    }
+
+    @Override
     public boolean replace(String key, String expected, String value, String other) {
         Answer answer = client.send(
                 "POST",

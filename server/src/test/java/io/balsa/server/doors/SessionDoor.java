@@ -10,6 +10,7 @@ import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockRequest;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.TransactionClient;
@@ -38,6 +39,20 @@ public record SessionDoor(Session session) implements Door {
     @Override
     public void put(String key, String value, Duration ttl) {
         refusing(() -> session.keyValues().put(key, value, Lifetime.of(ttl)));
+    }
+
+    @Override
+    public boolean update(String key, String value) {
+        return update(session.keyValues(), key, value);
+    }
+
+    static boolean update(KeyValues values, String key, String value) {
+        try {
+            refusing(() -> values.put(key, value, Lifetime.keep()));
+            return true;
+        } catch (NoSuchKeyException _) {
+            return false;
+        }
     }
 
     @Override

@@ -61,6 +61,8 @@ class TransactionRequestTest {
                     """
             put k v                          | {"put":"k","value":"v"}
             put k v ttl 30s                  | {"put":"k","valueBase64":"dg==","ttl":"30s"}
+            put k v keepLifetime             | {"put":"k","value":"v","keepLifetime":true}
+            put k v ttl 30s                  | {"put":"k","value":"v","ttl":"30s","keepLifetime":false}
             delete k                         | {"delete":"k"}
             get k                            | {"get":"k"}
             add counter c -1                 | {"add":-1,"counter":"c"}
@@ -135,6 +137,8 @@ class TransactionRequestTest {
             when key k exists           | the transaction has no actions
             when lock l isHeldBy 1 then get k | a lease id looks like
             then put k v ttl 5          | has no unit
+            then put k v ttl 5s keepLifetime | exclude each other
+            then put k v keepLifetime ttl 5s | exclude each other
             """)
     void wrongWordsAreNamedWithTheirPlace(String words, String reason) {
         assertThatIllegalArgumentException().isThrownBy(() -> words(words)).withMessageContaining(reason);

@@ -174,16 +174,17 @@ public interface KeyValues {
     }
 
     /**
-     * Writes a key whose value is deleted by itself.
+     * Writes a key whose value is deleted by itself, or that {@linkplain Lifetime#keep keeps} its lifetime and owner.
      *
      * @return its new revision
      * @throws InvalidRequestException if the value would end with the session, and there is none
+     * @throws NoSuchKeyException if the lifetime is to be kept, and the key is absent
      */
     default long put(String key, byte[] value, Lifetime lifetime) {
         throw missing();
     }
 
-    /** Writes a key with UTF-8 text that is deleted by itself, like {@link #put(String, byte[], Lifetime)}. */
+    /** Writes a key with UTF-8 text and a lifetime, like {@link #put(String, byte[], Lifetime)}. */
     default long put(String key, String text, Lifetime lifetime) {
         return put(key, UnicodeText.encode("the value", text), lifetime);
     }
@@ -240,7 +241,11 @@ public interface KeyValues {
     /** Like {@link #compareAndSet(String, Expected, byte[])}. */
     CompletableFuture<CompareAndSetResult> compareAndSetAsync(String key, Expected expected, byte[] newValue);
 
-    /** Like {@link #compareAndSet(String, Expected, byte[])}, for a value that is deleted by itself. */
+    /**
+     * Like {@link #compareAndSet(String, Expected, byte[])}, with a lifetime.
+     *
+     * @throws InvalidRequestException if the lifetime is to be kept, and the key is expected to be absent
+     */
     default CompareAndSetResult compareAndSet(String key, Expected expected, byte[] newValue, Lifetime lifetime) {
         throw missing();
     }

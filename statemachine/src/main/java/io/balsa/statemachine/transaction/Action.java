@@ -14,7 +14,8 @@ public sealed interface Action {
      * Writes a key.
      *
      * @param value not copied: do not modify it
-     * @param lifetime when the value is deleted by itself; empty if it stays
+     * @param lifetime when the value is deleted by itself; empty if it stays. With {@link Lifetime#keep}, the action
+     *     is impossible if the key is absent
      */
     record Put(String key, byte[] value, Optional<Lifetime> lifetime) implements Action {
         public Put {

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.transaction;
 
 import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.session.Lifetime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,23 @@ public interface TransactionView {
 
     /** Writes a key, when the function has ended. */
     void put(String key, byte[] value);
+
+    /** Like {@link #put(String, byte[], Lifetime)}, with UTF-8 text. */
+    default void put(String key, String text, Lifetime lifetime) {
+        also(Transactions.put(key, text, lifetime));
+    }
+
+    /**
+     * Writes a key with a lifetime, when the function has ended. {@link Lifetime#keep} keeps the lifetime of this
+     * function's earlier write of the key, or else the stored one. If the key is absent, the transaction changes
+     * nothing and fails with a {@link io.balsa.statemachine.session.NoSuchKeyException}.
+     *
+     * @throws io.balsa.statemachine.session.NoSuchKeyException at once, if this function has deleted the key whose
+     *     lifetime it is to keep
+     */
+    default void put(String key, byte[] value, Lifetime lifetime) {
+        also(Transactions.put(key, value, lifetime));
+    }
 
     /** Deletes a key, when the function has ended. */
     void delete(String key);

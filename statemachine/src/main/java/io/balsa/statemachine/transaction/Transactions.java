@@ -79,7 +79,7 @@ public final class Transactions {
     }
 
     /**
-     * Writes a key with UTF-8 text that is deleted by itself.
+     * Writes a key with UTF-8 text and a lifetime.
      *
      * @throws IllegalArgumentException if the text is invalid, since it has half of a surrogate pair
      */
@@ -87,7 +87,7 @@ public final class Transactions {
         return put(key, UnicodeText.encode("the value", text), lifetime);
     }
 
-    /** Writes a key whose value is deleted by itself. */
+    /** Writes a key with a lifetime. With {@link Lifetime#keep}, the transaction fails if the key is absent. */
     public static Action put(String key, byte[] value, Lifetime lifetime) {
         return new Action.Put(key, value, Optional.of(lifetime));
     }

@@ -2,6 +2,8 @@ package io.balsa.transaction.groups;
 
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Lifetime;
+import io.balsa.statemachine.session.NoSuchKeyException;
+import io.balsa.statemachine.session.UnicodeText;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Transactions;
 import io.balsa.transaction.groups.ReadSet.Name;
@@ -52,9 +54,30 @@ public final class GroupView {
         written.put(name(group, key), Transactions.put(key, value.clone()));
     }
 
-    /** Writes a key with UTF-8 text and a lifetime, when the function has ended. */
+    /** Like {@link #put(String, String, byte[], Lifetime)}, with UTF-8 text. */
     public void put(String group, String key, String text, Lifetime lifetime) {
-        written.put(name(group, key), Transactions.put(key, text, lifetime));
+        put(group, key, UnicodeText.encode("the value", text), lifetime);
+    }
+
+    /**
+     * Writes a key with a lifetime, when the function has ended. {@link Lifetime#keep} reads the key like {@link #get},
+     * and keeps the lifetime of this function's earlier write of it, or else the stored one.
+     *
+     * @throws NoSuchKeyException if the lifetime is to be kept, and the key is absent
+     */
+    public void put(String group, String key, byte[] value, Lifetime lifetime) {
+        Name name = name(group, key);
+        Optional<Lifetime> sent = Optional.of(lifetime);
+        if (lifetime.equals(Lifetime.keep())) {
+            // Without the read, the commit could not tell an absent key from a conflict, and would be retried.
+            if (get(group, key).isEmpty()) {
+                throw new NoSuchKeyException(key);
+            }
+            if (written.get(name) instanceof Action.Put replaced) {
+                sent = replaced.lifetime();
+            }
+        }
+        written.put(name, new Action.Put(key, value.clone(), sent));
     }
 
     /** Deletes a key, when the function has ended. */

@@ -16,6 +16,7 @@ import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockGrant;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.Condition;
@@ -154,6 +155,46 @@ class GroupTransactionsTest {
         assertThat(moved).isEqualTo(100);
         assertThat(eu.keyValues().get("account/7")).isEmpty();
         assertThat(text(us, "account/8")).isEqualTo("100");
+    }
+
+    @Test
+    void writesKeepTheLifetimesOfTheirKeys() {
+        for (Session owner : List.of(eu, us)) {
+            Session timed = owner.equals(eu) ? us : eu;
+            owner.keyValues().put("kept", "old", Lifetime.session());
+            timed.keyValues().put("kept", "old", Lifetime.of(Duration.ofHours(1)));
+            groups.transact(keys -> {
+                keys.put("eu", "kept", "new", Lifetime.keep());
+                keys.put("us", "kept", "new", Lifetime.keep());
+                keys.put("us", "created", "first", Lifetime.of(Duration.ofHours(1)));
+                keys.put("us", "created", "second", Lifetime.keep());
+                return null;
+            });
+            assertThat(List.of(text(eu, "kept"), text(us, "kept"))).containsOnly("new");
+            assertThat(owner.keyValues().get("kept").orElseThrow().session()).isEqualTo(owner.id());
+            assertThat(timed.keyValues().get("kept").orElseThrow().remaining()).isPresent();
+            assertThat(us.keyValues().get("created").orElseThrow().remaining()).isPresent();
+        }
+    }
+
+    @Test
+    void nothingHappensIfAKeyHasNoLifetimeToKeep() {
+        for (String group : List.of("eu", "us")) {
+            GroupTransactionResult result = groups.transaction()
+                    .then("eu", put("account/7", "60"))
+                    .then("us", put("account/8", "40"))
+                    .then(group, put("missing", "", Lifetime.keep()))
+                    .commit();
+            assertThat(result.isCommitted()).isFalse();
+            assertThat(result.results().get(group).failedAction()).isPresent();
+            assertThatThrownBy(() -> groups.transact(keys -> {
+                        keys.put("eu", "account/7", "60");
+                        keys.put(group, "missing", "", Lifetime.keep());
+                        return null;
+                    }))
+                    .isInstanceOf(NoSuchKeyException.class);
+        }
+        assertThat(List.of(text(eu, "account/7"), text(us, "account/8"))).containsExactly("100", "0");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.statemachine.session.CounterOverflowException;
 import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.Set;
@@ -102,6 +103,7 @@ public final class GuardedCalls implements CapListener, AutoCloseable {
                         || failure instanceof StateFullException
                         || failure instanceof InvalidRequestException
                         || failure instanceof MalformedRequestException
+                        || failure instanceof NoSuchKeyException
                         || failure instanceof CounterOverflowException);
     }
 

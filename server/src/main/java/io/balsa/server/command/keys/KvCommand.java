@@ -15,6 +15,7 @@ import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Lifetime;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,10 +106,14 @@ public final class KvCommand {
         Optional<Lifetime> lifetime = life.time();
         cluster.send(client -> {
             KeyValues values = client.keyValues();
-            printWritten(
-                    output,
-                    key,
-                    lifetime.isPresent() ? values.put(key, bytes, lifetime.get()) : values.put(key, bytes));
+            try {
+                printWritten(
+                        output,
+                        key,
+                        lifetime.isPresent() ? values.put(key, bytes, lifetime.get()) : values.put(key, bytes));
+            } catch (NoSuchKeyException absent) {
+                throw withJson(output, KeyJson.of(key, Optional.empty()), ExitCode.NOT_FOUND, absent.getMessage());
+            }
         });
     }
 
@@ -165,6 +170,9 @@ public final class KvCommand {
             @Mixin Life life,
             @Mixin Cluster cluster,
             @Mixin Output output) {
+        if (expectation.absent && life.keeps) {
+            throw new CommandFailure(ExitCode.USAGE, "--expect-absent and --keep-lifetime exclude each other");
+        }
         byte[] bytes = bytesOf(value);
         Optional<Lifetime> lifetime = life.time();
         cluster.send(client -> {
@@ -186,7 +194,7 @@ public final class KvCommand {
         });
     }
 
-    /** The option that says how long a value stays. */
+    /** The options that say how long a value stays. */
     static final class Life {
         @Option(
                 names = "--ttl",
@@ -195,8 +203,19 @@ public final class KvCommand {
                         + "expiry.")
         private Duration ttl;
 
+        @Option(
+                names = "--keep-lifetime",
+                description = "Keep the key's remaining TTL, or the session that owns it. Fails if the key does not "
+                        + "exist.")
+        private boolean keeps;
+
         Optional<Lifetime> time() {
-            return Optional.ofNullable(ttl).map(Cluster::ttl).map(Lifetime::of);
+            if (keeps && ttl != null) {
+                throw new CommandFailure(ExitCode.USAGE, "--ttl and --keep-lifetime exclude each other");
+            }
+            return keeps
+                    ? Optional.of(Lifetime.keep())
+                    : Optional.ofNullable(ttl).map(Cluster::ttl).map(Lifetime::of);
         }
     }
 

@@ -34,7 +34,14 @@ final class HttpValues {
                     KEY,
                     false,
                     Inputs.of("name")
-                            .withBody("value", "valueBase64", "expectAbsent", "expectRevision", "ttl", "checkYaml"),
+                            .withBody(
+                                    "value",
+                                    "valueBase64",
+                                    "expectAbsent",
+                                    "expectRevision",
+                                    "ttl",
+                                    "keepLifetime",
+                                    "checkYaml"),
                     HttpValues::put),
             new Served("DELETE", KEY, false, Inputs.of("name"), HttpValues::delete),
             new Served("GET", COUNTER, false, Inputs.of("name").optional("consistency"), HttpValues::count),
@@ -86,7 +93,7 @@ final class HttpValues {
             YamlSyntax.check(value);
         }
         Optional<Long> revision = request.body().number("expectRevision");
-        Optional<Lifetime> lifetime = request.body().duration("ttl").map(Lifetime::of);
+        Optional<Lifetime> lifetime = lifetime(request);
         if (request.body().flag("expectAbsent")) {
             if (revision.isPresent()) {
                 throw ApiException.invalid("expectAbsent and expectRevision exclude each other");
@@ -103,6 +110,20 @@ final class HttpValues {
         return lifetime.map(life -> values.putAsync(key, value, life))
                 .orElseGet(() -> values.putAsync(key, value))
                 .thenApply(written -> Page.json(KeyJson.written(key, written)));
+    }
+
+    private static Optional<Lifetime> lifetime(ApiRequest request) {
+        Optional<Lifetime> ttl = request.body().duration("ttl").map(Lifetime::of);
+        if (!request.body().flag("keepLifetime")) {
+            return ttl;
+        }
+        if (ttl.isPresent()) {
+            throw ApiException.invalid("ttl and keepLifetime exclude each other");
+        }
+        if (request.body().flag("expectAbsent")) {
+            throw ApiException.invalid("expectAbsent and keepLifetime exclude each other");
+        }
+        return Optional.of(Lifetime.keep());
     }
 
     private static byte[] value(ApiRequest request) {

@@ -29,6 +29,7 @@ class HttpFuzzTest {
             "PUT /v1/key?name=k {\"valueBase64\":\"/w==\",\"expectRevision\":12}",
             "DELETE /v1/key?name=k",
             "PUT /v1/key?name=k {\"value\":\"a\",\"ttl\":\"1s500ms\"}",
+            "PUT /v1/key?name=k {\"value\":\"a\",\"keepLifetime\":true}",
             "GET /v1/keys?prefix=k&after=%6b&limit=10&valueBytes=0&revision=3",
             "GET /v1/keys?from=a&before=z&consistency=lease",
             "GET /v1/keys/count?prefix=k",

@@ -67,6 +67,9 @@ final class StateSnapshot implements StateMachine.Snapshot {
     }
 
     private static int minFormatOf(CoordinationState state) {
+        if (state.usedFormat() >= FormatVersions.WITH_KEPT_LIFETIMES) {
+            return FormatVersions.SNAPSHOT_WITH_KEPT_LIFETIMES;
+        }
         if (state.usedFormat() >= FormatVersions.WITH_PREPARED_USERS) {
             return FormatVersions.SNAPSHOT_WITH_PREPARED_USERS;
         }

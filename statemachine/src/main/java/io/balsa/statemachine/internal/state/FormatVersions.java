@@ -14,13 +14,13 @@ import java.util.Optional;
 /** The formats of commands, queries and snapshots that this version of Balsa knows. */
 public final class FormatVersions {
     /** The newest format of commands, the highest value of {@code Command.version}. */
-    public static final int COMMAND = 11;
+    public static final int COMMAND = 12;
 
     /** The format of queries, the value of {@code Query.version}. */
     public static final int QUERY = 1;
 
     /** The newest format of snapshots. */
-    public static final int SNAPSHOT = 9;
+    public static final int SNAPSHOT = 10;
 
     /** The first format of commands and snapshots. Its only locks are exclusive ones; it has no counters and no barriers. */
     public static final int FIRST = 1;
@@ -60,6 +60,12 @@ public final class FormatVersions {
 
     /** Once the cluster has used it, keys may be longer than names. */
     public static final int WITH_LONG_KEYS = 11;
+
+    /** The format of commands that write a key and keep its lifetime. */
+    public static final int WITH_KEPT_LIFETIMES = 12;
+
+    /** The format of snapshots of a cluster that has used {@link #WITH_KEPT_LIFETIMES}. */
+    public static final int SNAPSHOT_WITH_KEPT_LIFETIMES = 10;
 
     /** The format of snapshots of a cluster that has used {@link #WITH_PREPARED_USERS}. */
     public static final int SNAPSHOT_WITH_PREPARED_USERS = 9;
@@ -138,7 +144,15 @@ public final class FormatVersions {
         return LongKeys.areIn(command);
     }
 
+    /** Whether a command needs {@link #WITH_KEPT_LIFETIMES}. */
+    public static boolean keepsLifetime(CommandOrBuilder command) {
+        return KeptLifetimes.areIn(command);
+    }
+
     private static int neededByFields(CommandOrBuilder command) {
+        if (KeptLifetimes.areIn(command)) {
+            return WITH_KEPT_LIFETIMES;
+        }
         if (command.hasChangeAccess() && command.getChangeAccess().hasPrepareUser()) {
             return WITH_PREPARED_USERS;
         }
@@ -176,6 +190,9 @@ public final class FormatVersions {
     public static Command asOfItsFormat(Command command) {
         if (command.getVersion() >= neededByFields(command)) {
             return command;
+        }
+        if (KeptLifetimes.areIn(command)) {
+            return asOfItsFormat(KeptLifetimes.removedFrom(command));
         }
         if (command.getChangeAccess().hasPrepareUser()) {
             return asOfItsFormat(command.toBuilder()

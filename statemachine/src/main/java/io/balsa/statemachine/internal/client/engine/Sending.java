@@ -385,9 +385,15 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         }
     }
 
-    /** A leader rejects a long key by the format of its command, which tells the caller nothing. */
+    /** A leader rejects a new feature by the format of its command, which tells the caller nothing. */
     private String subjectOf(RequestException failure) {
-        return failure instanceof MalformedRequestException && FormatVersions.hasLongKeys(command)
+        if (!(failure instanceof MalformedRequestException)) {
+            return operation.what();
+        }
+        if (FormatVersions.keepsLifetime(command)) {
+            return operation.what() + " that keeps a key's lifetime";
+        }
+        return FormatVersions.hasLongKeys(command)
                 ? operation.what() + " with a key of more than " + StateLimit.NAME_BYTES.value() + " bytes"
                 : operation.what();
     }

@@ -8,7 +8,9 @@ import io.balsa.statemachine.internal.client.engine.Dependents;
 import io.balsa.statemachine.internal.client.engine.Engine;
 import io.balsa.statemachine.internal.client.wire.Failures;
 import io.balsa.statemachine.internal.client.wire.Wire;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Transaction;
 import io.balsa.statemachine.transaction.TransactionConflictException;
@@ -73,6 +75,9 @@ public final class OptimisticTransactions {
     private static boolean isCommitted(TransactionBuffer buffer, TransactionResult result) {
         if (result.succeeded()) {
             return true;
+        }
+        if (result.failedAction().orElse(null) instanceof Action.Put keeping) {
+            throw new NoSuchKeyException(keeping.key());
         }
         if (result.failedAction().isPresent()) {
             throw new TransactionConflictException("the transaction has changed nothing, since this was impossible: "

@@ -35,6 +35,7 @@ import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.Lifetime;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -211,6 +212,9 @@ public final class SessionKeyValues implements KeyValues {
     }
 
     private static Long written(String key, Outcome outcome) {
+        if (outcome.result().hasMismatch()) {
+            throw new NoSuchKeyException(key);
+        }
         if (!outcome.result().hasWritten()) {
             throw Wire.unexpected("put '" + key + "'", outcome.result().getOutcomeCase());
         }

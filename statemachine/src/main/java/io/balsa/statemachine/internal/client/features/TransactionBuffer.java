@@ -11,6 +11,8 @@ import io.balsa.statemachine.session.CompactedException;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.session.Lifetime;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.UnicodeText;
 import io.balsa.statemachine.transaction.Action;
@@ -125,7 +127,7 @@ final class TransactionBuffer implements TransactionView {
         requireOpen();
         for (Action action : actions) {
             if (action instanceof Action.Put put) {
-                write(put.key(), put);
+                write(put.key(), afterOwnChange(put));
             } else if (action instanceof Action.Delete delete) {
                 write(delete.key(), delete);
             } else if (action instanceof Action.Get || action instanceof Action.GetCounter) {
@@ -134,6 +136,18 @@ final class TransactionBuffer implements TransactionView {
                 others.add(action);
             }
         }
+    }
+
+    /** Only the last change of a key is sent, so a put takes the lifetime that it keeps from the one it replaces. */
+    private Action afterOwnChange(Action.Put put) {
+        Action earlier = writes.get(put.key());
+        if (earlier == null || !put.lifetime().equals(Optional.of(Lifetime.keep()))) {
+            return put;
+        }
+        if (earlier instanceof Action.Put replaced) {
+            return new Action.Put(put.key(), put.value(), replaced.lifetime());
+        }
+        throw new NoSuchKeyException(put.key());
     }
 
     private void requireOpen() {

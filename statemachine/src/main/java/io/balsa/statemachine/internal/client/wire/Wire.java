@@ -234,6 +234,9 @@ public final class Wire {
     public static io.balsa.statemachine.internal.proto.Lifetime lifetime(Lifetime lifetime) {
         io.balsa.statemachine.internal.proto.Lifetime.Builder message =
                 io.balsa.statemachine.internal.proto.Lifetime.newBuilder();
+        if (lifetime.equals(Lifetime.keep())) {
+            return message.setKeep(true).build();
+        }
         return lifetime.ttl()
                 .map(ttl -> message.setTtlMillis(Durations.toMillis(ttl)))
                 .orElseGet(() -> message.setWithSession(true))

@@ -94,8 +94,16 @@ public final class KeyValueStore {
     public Result put(Put command, LiveSession session) throws Refused {
         byte[] key = checked(command);
         check(command.getLifetime(), command.hasLifetime(), session);
+        if (!canPut(command)) {
+            return Results.mismatch(null);
+        }
         writeIfRoom(key, command.getValue(), command.getLifetime(), session, table.last(key));
         return Results.written(clock.index());
+    }
+
+    /** False if the put is to keep the lifetime of a key that has no value. */
+    public boolean canPut(Put command) {
+        return !command.getLifetime().getKeep() || find(command.getKey()) != null;
     }
 
     /**
@@ -130,6 +138,9 @@ public final class KeyValueStore {
         KeyChange last = table.last(key);
         KeyValue current = last == null ? null : last.after();
         check(command.getLifetime(), command.hasLifetime(), session);
+        if (command.getLifetime().getKeep() && command.hasAbsent()) {
+            throw Refused.invalid("a key that is expected to be absent has no lifetime to keep");
+        }
         if (!isAsExpected(command, current)) {
             return Results.mismatch(current);
         }
@@ -187,6 +198,10 @@ public final class KeyValueStore {
             byte[] key = checked(put);
             KeyValue current = table.find(key);
             check(put.getLifetime(), put.hasLifetime(), session);
+            if (!canPut(put)) {
+                // Its transaction fails for that reason, and not for a limit.
+                continue;
+            }
             addedKeys += current == null ? 1 : 0;
             addedToSession += isNewIn(session, put.getLifetime(), current) ? 1 : 0;
             addedBytes += sizeOf(key, put.getValue()) - sizeOf(current);
@@ -226,6 +241,12 @@ public final class KeyValueStore {
 
     private void check(Lifetime lifetime, boolean isLimited, LiveSession session) throws Refused {
         if (!isLimited) {
+            return;
+        }
+        if (lifetime.getKeep()) {
+            if (lifetime.getEndCase() != Lifetime.EndCase.END_NOT_SET) {
+                throw Refused.invalid("a lifetime that is kept has no new end");
+            }
             return;
         }
         switch (lifetime.getEndCase()) {
@@ -293,7 +314,12 @@ public final class KeyValueStore {
         forgetEnd(current);
         long createRevision = current == null ? clock.index() : current.createRevision();
         KeyValue written;
-        if (lifetime.getEndCase() == Lifetime.EndCase.END_NOT_SET) {
+        if (lifetime.getKeep() && current instanceof EndingValue kept) {
+            EndingValue ending = new EndingValue(
+                    key, value, clock.index(), createRevision, version, kept.session(), kept.deadlineMillis());
+            rememberEnd(ending);
+            written = ending;
+        } else if (lifetime.getEndCase() == Lifetime.EndCase.END_NOT_SET) {
             written = new KeyValue(key, value, clock.index(), createRevision, version);
         } else {
             EndingValue ending = new EndingValue(

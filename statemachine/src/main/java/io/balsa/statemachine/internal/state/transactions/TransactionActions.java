@@ -94,7 +94,10 @@ final class TransactionActions {
             Action action = actions.get(i);
             boolean isPossible = true;
             switch (action.getActionCase()) {
-                case PUT -> puts.add(action.getPut());
+                case PUT -> {
+                    isPossible = keyValues.canPut(action.getPut());
+                    puts.add(action.getPut());
+                }
                 case DELETE -> deletes.add(action.getDelete());
                 case UPDATE_COUNTER -> {
                     isPossible = counterTable.canUpdate(action.getUpdateCounter(), counters);

@@ -23,6 +23,7 @@ import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.GetKey;
 import io.balsa.statemachine.internal.proto.Lifetime;
 import io.balsa.statemachine.internal.proto.ListKeys;
+import io.balsa.statemachine.internal.proto.PreparePart;
 import io.balsa.statemachine.internal.proto.Result;
 import io.balsa.statemachine.internal.proto.Transact;
 import io.balsa.statemachine.internal.proto.TransactionId;
@@ -253,6 +254,37 @@ class PreparedPartsTest {
                 .setVersion(FormatVersions.EIGHTH)
                 .setPut(put(key, "1").toBuilder()
                         .setLifetime(Lifetime.newBuilder().setTtlMillis(1000))));
+    }
+
+    @Test
+    void aPartKeepsADeadlineThatPassesBeforeItIsFinished() {
+        Transact keeps = Transact.newBuilder()
+                .addThen(Action.newBuilder()
+                        .setPut(put("done", "2").toBuilder()
+                                .setLifetime(Lifetime.newBuilder().setKeep(true))))
+                .build();
+        assertThat(preparesWithKeptLifetime(first, keeps).getTransacted().getFailedAction())
+                .isEqualTo(1);
+        assertThat(other.unfinished().getPreparedList()).isEmpty();
+
+        putsWithTtl("done");
+        isPrepared(preparesWithKeptLifetime(first, keeps));
+        other.replica().passes(2_000);
+        other.restore();
+        assertThat(other.finishes(first, true)).isTrue();
+        assertThat(value(other, "done")).isEqualTo("2");
+        // An overdue value ends with the next step of the expiry, long before a restarted TTL would.
+        other.replica().passes(200);
+        assertThat(other.replica().key("done").getKeyState().getExists()).isFalse();
+    }
+
+    private Result preparesWithKeptLifetime(TransactionId id, Transact part) {
+        return other.send(other.command()
+                .setVersion(FormatVersions.WITH_KEPT_LIFETIMES)
+                .setPreparePart(PreparePart.newBuilder()
+                        .setId(id)
+                        .setParticipant(other.id())
+                        .setPart(part)));
     }
 
     @Test

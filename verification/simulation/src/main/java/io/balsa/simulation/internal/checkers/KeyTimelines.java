@@ -194,12 +194,23 @@ public final class KeyTimelines {
 
     private void written(
             LogEntry entry, Command command, String key, ByteString text, Lifetime lifetime, Result result) {
+        Value before = timeline(key).lastEntry().getValue();
+        if (lifetime.getKeep() && command.hasPut() && !result.hasError()) {
+            context.require(
+                    result.hasWritten() == before.isThere(),
+                    "value-lifetime",
+                    () -> "entry " + entry.index() + " keeps the lifetime of " + key + ", which was " + before
+                            + ", with the result " + result.getOutcomeCase());
+        }
         if (result.hasWritten()) {
-            Value value = new Value(
-                    text.toStringUtf8(),
-                    result.getWritten().getRevision(),
-                    lifetime.hasTtlMillis() ? entry.timeMillis() + lifetime.getTtlMillis() : NEVER,
-                    lifetime.getWithSession() ? command.getSession() : 0);
+            long revision = result.getWritten().getRevision();
+            Value value = lifetime.getKeep()
+                    ? new Value(text.toStringUtf8(), revision, before.untilMillis, before.session)
+                    : new Value(
+                            text.toStringUtf8(),
+                            revision,
+                            lifetime.hasTtlMillis() ? entry.timeMillis() + lifetime.getTtlMillis() : NEVER,
+                            lifetime.getWithSession() ? command.getSession() : 0);
             set(entry, KeyChange.Kind.WRITTEN, key, value);
         }
     }

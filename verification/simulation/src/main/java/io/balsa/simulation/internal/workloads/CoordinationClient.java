@@ -94,7 +94,7 @@ final class CoordinationClient {
     private void transact(SplittableRandom random) {
         new TransactingClient(this, random.split()).begin();
         if (random.nextBoolean()) {
-            new EndingValueClient(this, random.split()).begin();
+            new EndingValueClient(this, workload.keepsLifetimes(), random.split()).begin();
         }
         if (random.nextBoolean()) {
             new KeyListClient(this, workload.keys(), random.split()).begin();

@@ -134,6 +134,11 @@ public final class CoordinationWorkload implements Workload {
         return keys;
     }
 
+    /** Whether the servers know writes that keep a key's lifetime. */
+    boolean keepsLifetimes() {
+        return format >= FormatVersions.WITH_KEPT_LIFETIMES;
+    }
+
     public KeyWatchers keyWatchers() {
         return keyWatchers;
     }

@@ -20,11 +20,14 @@ final class EndingValueClient extends ClientActivity {
     private static final List<String> KEYS = List.of("a", "b", "c", "\uE000", "\uD83D\uDE00");
 
     private final KeyValues keyValues;
+    private final boolean keepsLifetimes;
     private int written;
 
-    EndingValueClient(CoordinationClient client, SplittableRandom random) {
+    /** @param keepsLifetimes whether the servers know writes that keep a lifetime */
+    EndingValueClient(CoordinationClient client, boolean keepsLifetimes, SplittableRandom random) {
         super(client, random, LONGEST_PAUSE_MILLIS);
         this.keyValues = session.keyValues();
+        this.keepsLifetimes = keepsLifetimes;
     }
 
     @Override
@@ -32,7 +35,9 @@ final class EndingValueClient extends ClientActivity {
         String key = KeyTimelines.ENDING + KEYS.get(random.nextInt(KEYS.size()));
         byte[] value = (process.name() + "-" + ++written).getBytes(StandardCharsets.UTF_8);
         int choice = random.nextInt(20);
-        if (choice < 9) {
+        if (choice < 3 && keepsLifetimes) {
+            settle("put " + key + " for its lifetime", keyValues.putAsync(key, value, Lifetime.keep()));
+        } else if (choice < 9) {
             settle("put " + key + " for a time", keyValues.putAsync(key, value, drawTtl()));
         } else if (choice < 14) {
             settle("put " + key + " for the session", keyValues.putAsync(key, value, Lifetime.session()));

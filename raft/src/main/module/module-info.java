@@ -63,6 +63,10 @@ module io.balsa.raft {
             io.balsa.testing,
             io.balsa.transaction,
             io.balsa.typed;
+    exports io.balsa.raft.internal.client.builder to
+            io.balsa.cap,
+            io.balsa.simulation,
+            io.balsa.statemachine;
     exports io.balsa.raft.internal.client.engine to
             io.balsa.cap,
             io.balsa.lock,
@@ -121,6 +125,8 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.internal.node.lifecycle to
             io.balsa.spring;
+    exports io.balsa.raft.internal.node.requests to
+            io.balsa.statemachine;
     exports io.balsa.raft.internal.node.snapshots to
             io.balsa.simulation;
     exports io.balsa.raft.internal.peers to

@@ -9,7 +9,7 @@ import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.memory.LocalNetwork;
 import io.balsa.raft.internal.memory.LocalTransport;
 import io.balsa.raft.internal.memory.MemoryHardStateStorage;
@@ -163,7 +163,7 @@ public final class Starts {
     }
 
     private static RaftClient unconnected() {
-        return ClientBuilderAccess.create().service("n", request -> new CompletableFuture<>()).builder().build();
+        return new RaftClientBuilder().service("n", request -> new CompletableFuture<>()).build();
     }
 
     private static RaftNode nodeWithoutNetwork() {

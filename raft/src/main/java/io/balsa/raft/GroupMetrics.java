@@ -4,7 +4,7 @@ import io.balsa.raft.internal.group.GroupFacts;
 import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.group.metrics.RaftMeters;
 import io.balsa.raft.internal.node.RaftNode;
-import io.balsa.raft.node.FailureCounts;
+import io.balsa.raft.internal.node.requests.FailureCounts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;

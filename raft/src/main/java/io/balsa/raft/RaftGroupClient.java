@@ -3,10 +3,10 @@ package io.balsa.raft;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.assembly.OpenParts;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.group.calls.GroupCalls;
 import io.balsa.raft.internal.group.calls.GroupServers;
 import io.balsa.raft.internal.group.calls.GroupSession;
@@ -46,7 +46,7 @@ public final class RaftGroupClient implements AutoCloseable {
     private final OpenParts parts;
 
     /** @param connections knows the addresses, and how to reach them */
-    RaftGroupClient(RaftClient.Builder connections, GroupServers servers, Duration requestTimeout, OpenParts parts) {
+    RaftGroupClient(RaftClientBuilder connections, GroupServers servers, Duration requestTimeout, OpenParts parts) {
         this.parts = parts;
         this.requestTimeout = requestTimeout;
         RaftClient client = parts.keep("connections", connections.build());
@@ -233,10 +233,9 @@ public final class RaftGroupClient implements AutoCloseable {
             }
             GroupServers servers = new GroupServers(links);
             Duration timeout = requestTimeout;
-            Function<String, RaftClient.Builder> connections = name -> ClientBuilderAccess.create()
+            Function<String, RaftClientBuilder> connections = name -> new RaftClientBuilder()
                     .connector(member -> links.to(member, name))
                     .timer(timer.shared())
-                    .builder()
                     .addresses(addresses)
                     .moreAddresses(isShared ? links::hostsThatServed : List::of)
                     .batchOn(threads.taskLoop()::execute)

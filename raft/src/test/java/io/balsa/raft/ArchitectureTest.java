@@ -393,7 +393,7 @@ class ArchitectureTest {
             case "storage" -> "storage.encryption";
             case "adapter" -> "peers";
             case "node" -> "node.options";
-            case "internal.client.engine", "internal.client.loop" -> "client";
+            case "internal.client.builder", "internal.client.engine", "internal.client.loop" -> "client";
             default -> name.replace("internal.", "");
         };
     }

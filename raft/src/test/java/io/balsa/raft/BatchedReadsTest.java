@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.node.NodeFigures;
+import io.balsa.raft.internal.node.requests.NodeFigures;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,8 +8,8 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.MemberChanges;
 import io.balsa.raft.port.ClientResponse;
 import java.time.Duration;
@@ -42,12 +42,11 @@ class MemberChangesTest {
 
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
     private final StoppedTimer timer = new StoppedTimer();
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .service(
                     "n1:7101",
                     request -> CompletableFuture.completedFuture(new ClientResponse.Refused(true, "planted")))
             .timer(timer)
-            .builder()
             .executor(callbacks::add)
             .build();
     private final MemberChanges changes = new MemberChanges(client, "n1:7101", timer);
@@ -109,7 +108,7 @@ class MemberChangesTest {
     private static CompletableFuture<Void> promote(
             FakeTimer time, int responseMillis, int responses, int timeoutMillis) {
         AtomicInteger requests = new AtomicInteger();
-        RaftClient slow = ClientBuilderAccess.create()
+        RaftClient slow = new RaftClientBuilder()
                 .service("n1:7101", request -> {
                     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
                     if (requests.incrementAndGet() <= responses) {
@@ -120,7 +119,6 @@ class MemberChangesTest {
                     return response;
                 })
                 .timer(time)
-                .builder()
                 .executor(Runnable::run)
                 .build();
         return new MemberChanges(slow, "n1:7101", time)

@@ -11,9 +11,9 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.MemberChanges;
 import io.balsa.raft.internal.group.settings.GroupMemberCommands;
 import io.balsa.raft.internal.port.ClientRequest;
@@ -53,10 +53,9 @@ class ReportedSuccessTest {
     private final Timer timer = new ThreadTimer("changes");
 
     @AutoClose
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .service(N1.value(), request -> respond(N1, request))
             .connector(address -> request -> respond(NodeId.of(address), request))
-            .builder()
             .build();
 
     private final MemberChanges changes = new MemberChanges(client, N1.value(), timer);

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.Responses;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.port.Responses;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class CommandRunsTest {
     };
 
     @AutoClose
-    private final RaftClient client = RaftClient.builder()
+    private final RaftClient client = new RaftClientBuilder()
             .addresses(List.of("a"))
             .connector(address -> address.equals("a") ? countsRuns : other)
             .batchOn(loop::add)
@@ -144,7 +145,7 @@ class CommandRunsTest {
 
     @Test
     void aCommandThatWasJustSentToASilentLeaderMovesToItsSuccessorToo() {
-        try (RaftClient ofTwo = RaftClient.builder()
+        try (RaftClient ofTwo = new RaftClientBuilder()
                 .addresses(List.of("a", "b"))
                 .connector(address -> address.equals("a") ? leader : other)
                 .batchOn(loop::add)

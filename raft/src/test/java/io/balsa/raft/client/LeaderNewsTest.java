@@ -3,6 +3,7 @@ package io.balsa.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -27,7 +28,7 @@ class LeaderNewsTest {
     private final FakeService b = new FakeService().answers(NO_LEADER);
 
     @AutoClose
-    private final RaftClient client = RaftClient.builder()
+    private final RaftClient client = new RaftClientBuilder()
             .addresses(List.of("a", "b"))
             .connector(Map.of("a", a, "b", b)::get)
             .seed(7)

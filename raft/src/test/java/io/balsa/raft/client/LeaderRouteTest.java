@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -38,7 +39,7 @@ class LeaderRouteTest {
     }
 
     private RaftClient clientOf(String... addresses) {
-        return RaftClient.builder()
+        return new RaftClientBuilder()
                 .addresses(List.of(addresses))
                 .connector(servers::get)
                 .seed(7)

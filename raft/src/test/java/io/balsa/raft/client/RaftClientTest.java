@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.ProgressFuture;
 import io.balsa.raft.internal.port.Watcher;
@@ -43,8 +44,8 @@ class RaftClientTest {
         return servers.computeIfAbsent(address, unused -> new FakeService());
     }
 
-    private RaftClient.Builder builder(String... addresses) {
-        return RaftClient.builder()
+    private RaftClientBuilder builder(String... addresses) {
+        return new RaftClientBuilder()
                 .addresses(List.of(addresses))
                 .connector(address -> {
                     connected.add(address);
@@ -64,7 +65,7 @@ class RaftClientTest {
     }
 
     /** Opens a client that is closed with the test. */
-    private RaftClient open(RaftClient.Builder builder) {
+    private RaftClient open(RaftClientBuilder builder) {
         RaftClient client = builder.build();
         clients.add(client);
         return client;
@@ -226,7 +227,7 @@ class RaftClientTest {
     /** The JDK's default executor may be blocked by the application, and starts a thread for each task on two cores. */
     @Test
     void futuresCompleteOnBalsasOwnThreadsByDefault() {
-        RaftClient client = open(RaftClient.builder()
+        RaftClient client = open(new RaftClientBuilder()
                 .addresses(List.of("a"))
                 .connector(this::server)
                 .timer(timer));
@@ -240,7 +241,7 @@ class RaftClientTest {
     @Tag("case-66")
     void hintsLeadToALimitedNumberOfConnections() {
         int[] next = {0};
-        RaftClient.Builder builder = RaftClient.builder()
+        RaftClientBuilder builder = new RaftClientBuilder()
                 .addresses(List.of("h0"))
                 .connector(address -> {
                     connected.add(address);

@@ -5,7 +5,7 @@ import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.port.Credentials;
 import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.internal.assembly.RunningNode;
-import io.balsa.statemachine.node.NodeUser;
+import io.balsa.statemachine.internal.node.permissions.NodeUser;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import java.nio.charset.StandardCharsets;

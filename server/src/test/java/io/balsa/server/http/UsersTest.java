@@ -7,7 +7,7 @@ import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRefusedException;
 import io.balsa.raft.port.Credentials;
 import io.balsa.statemachine.access.Demand;
-import io.balsa.statemachine.node.NodeUser;
+import io.balsa.statemachine.internal.node.permissions.NodeUser;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -78,10 +78,9 @@ class LimitsIT {
         cluster.addConfiguration("cap:\n  maps: {" + NodeLimits.MAPS + ": ap}\n");
         cluster.startAll();
         leader = cluster.awaitLeader();
-        raft = ClientBuilderAccess.create()
+        raft = new RaftClientBuilder()
                 .connector(address ->
                         new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
-                .builder()
                 .addresses(List.of(cluster.address(leader)))
                 .build();
         bystander = Session.connect(

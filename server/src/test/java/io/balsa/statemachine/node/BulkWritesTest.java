@@ -8,7 +8,7 @@ import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.assembly.OpenParts;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.memory.MovableClock;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
@@ -450,12 +450,11 @@ class BulkWritesTest {
         String open = cluster.follower.clientAddress();
         NetworkThreads threads = keep(NetworkThreads.create("test", 1));
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(LONG.toMillis());
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .connector(address -> address.equals(open)
                         ? new NettyRaftService(
                                 HostAndPort.parse(open), "", limits, Tls.open(of.tls()), of.credentials(), threads)
                         : request -> CompletableFuture.completedFuture(new ClientResponse.Unavailable("a firewall")))
-                .builder()
                 .addresses(List.of(open))
                 .build();
         return Session.over(client, of, client::close);

@@ -15,7 +15,7 @@ public interface SessionRuntime extends Clock {
     Runnable schedule(long delayNanos, Runnable task);
 
     /**
-     * Not used: a session runs on the loop of its client, whose thread {@link io.balsa.raft.client.RaftClient.Builder#batchOn} chooses.
+     * Not used: a session runs on the loop of its client.
      */
     default Executor loop() {
         return Runnable::run;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.assembly.LocalPorts;
-import io.balsa.raft.node.NodeFigures;
+import io.balsa.raft.internal.node.requests.NodeFigures;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.local.TestCluster;
 import io.balsa.statemachine.session.LockGrant;

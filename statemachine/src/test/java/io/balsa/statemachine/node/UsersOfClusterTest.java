@@ -16,6 +16,7 @@ import io.balsa.statemachine.access.Grant;
 import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.internal.assembly.CoordinationNodeAccess;
 import io.balsa.statemachine.internal.local.TestCluster;
+import io.balsa.statemachine.internal.node.permissions.NodeUser;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.KeyListener;
 import io.balsa.statemachine.session.KeyValue;

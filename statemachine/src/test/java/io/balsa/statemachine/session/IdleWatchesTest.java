@@ -8,7 +8,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
@@ -44,11 +44,10 @@ class IdleWatchesTest {
     private final Server leader = new Server();
     private final Server follower = new Server();
     private final StateClient client = new SessionlessClient(ClientSession.onDemand(
-            ClientBuilderAccess.create()
+            new RaftClientBuilder()
                     .service("leader:1", leader)
                     .service("follower:1", follower)
                     .timer(time.timer())
-                    .builder()
                     .preferred("follower:1")
                     .executor(Runnable::run)
                     .seed(1)

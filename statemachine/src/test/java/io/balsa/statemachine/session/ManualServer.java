@@ -1,8 +1,8 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
@@ -26,7 +26,7 @@ final class ManualServer implements Timer {
     }
 
     RaftClient client() {
-        return ClientBuilderAccess.create()
+        return new RaftClientBuilder()
                 .service("server:1", request -> {
                     CompletableFuture<ClientResponse> answer = new CompletableFuture<>();
                     sent.add(answer);
@@ -37,7 +37,6 @@ final class ManualServer implements Timer {
                     return answer;
                 })
                 .timer(this)
-                .builder()
                 .executor(Runnable::run)
                 .attemptTimeout(Duration.ofDays(1))
                 .build();

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.loop.Loop;
 import java.util.Comparator;
@@ -33,7 +34,8 @@ public class ManualTimer implements SessionRuntime {
 
     /** A loop with the timers of this clock. */
     public Loop newLoop() {
-        RaftClient client = RaftClient.builder().addresses(List.of("unused:1")).build();
+        RaftClient client =
+                new RaftClientBuilder().addresses(List.of("unused:1")).build();
         return Dispatcher.of(client).loop().with(this::schedule);
     }
 

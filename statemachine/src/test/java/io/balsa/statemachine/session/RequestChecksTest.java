@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.internal.client.ClientSession;
@@ -35,7 +35,7 @@ class RequestChecksTest {
     private static final String LONG_KEY = "k".repeat(2049);
 
     private final AtomicInteger sent = new AtomicInteger();
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .service("server:1", request -> {
                 byte[] opened = Result.newBuilder()
                         .setSessionOpened(SessionOpened.newBuilder().setSession(7))
@@ -45,7 +45,6 @@ class RequestChecksTest {
                         ? CompletableFuture.completedFuture(new ClientResponse.Applied(1, opened))
                         : new CompletableFuture<>();
             })
-            .builder()
             .executor(Runnable::run)
             .build();
     private final ClientSession session = ClientSession.openAsync(client, () -> {}, options(TTL), new ManualTimer())

@@ -2,7 +2,7 @@ package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.network.server.NettyServiceServer;
@@ -131,9 +131,8 @@ final class TestClients implements BeforeAllCallback, AfterEachCallback, AfterAl
 
     /** A client that reaches the cluster through another service. */
     RaftClient through(RaftService server) {
-        return closing(ClientBuilderAccess.create()
+        return closing(new RaftClientBuilder()
                 .service(addresses(), server)
-                .builder()
                 .executor(Runnable::run)
                 .build());
     }

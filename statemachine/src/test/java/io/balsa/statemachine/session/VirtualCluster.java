@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
@@ -59,10 +59,9 @@ final class VirtualCluster implements RaftService {
 
     /** A client with the same clock, which reaches the cluster through another service. */
     RaftClient client(RaftService service) {
-        return ClientBuilderAccess.create()
+        return new RaftClientBuilder()
                 .service(ADDRESS, service)
                 .timer(time.timer())
-                .builder()
                 .executor(Runnable::run)
                 .seed(1)
                 .build();

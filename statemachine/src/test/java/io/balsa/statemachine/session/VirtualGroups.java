@@ -1,8 +1,8 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
@@ -38,10 +38,9 @@ public final class VirtualGroups {
 
         private ClientProcess(Duration ttl) {
             clusters.forEach((name, cluster) -> {
-                RaftClient client = ClientBuilderAccess.create()
+                RaftClient client = new RaftClientBuilder()
                         .service("server:1", service(cluster))
                         .timer(time.timer())
-                        .builder()
                         .executor(Runnable::run)
                         .seed(1)
                         .build();

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.internal.client.engine.ParkedQueries;
@@ -73,10 +73,9 @@ class WatchLimitsTest {
 
     @Test
     void theLimitOfTheClientIsLoggedOnceAMinute() {
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .service("server:1", cluster)
                 .timer(time.timer())
-                .builder()
                 .executor(Runnable::run)
                 .maxPending(3, 1 << 20)
                 .build();

@@ -2,8 +2,8 @@ package io.balsa.simulation;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.storage.store.StoreDirectory;
 import io.balsa.raft.node.CompactionPolicy;
@@ -74,10 +74,9 @@ final class SickGroup implements Timer {
         }
         List<NodeId> voters = members.stream().map(member -> member.id).toList();
         members.forEach(member -> member.begin(voters));
-        client = ClientBuilderAccess.create()
+        client = new RaftClientBuilder()
                 .connector(address -> request -> send(member(NodeId.of(address)), request))
                 .timer(this)
-                .builder()
                 .addresses(voters.stream().map(NodeId::value).toList())
                 .executor(Runnable::run)
                 .seed(seed)

@@ -12,9 +12,9 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.FailureCode;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.MemberPoller;
 import io.balsa.raft.internal.network.client.ClientCluster;
@@ -69,17 +69,17 @@ public final class CapRequester implements AutoCloseable {
         this(servedBy(nodes), nodes.size(), requestTimeout, closeNodes);
     }
 
-    private CapRequester(RaftClient.Builder nodes, int maxNodes, Duration requestTimeout, Runnable closeNodes) {
+    private CapRequester(RaftClientBuilder nodes, int maxNodes, Duration requestTimeout, Runnable closeNodes) {
         this.client = nodes.name("cap").executor(Runnable::run).build();
         this.roundTimeout = requestTimeout.multipliedBy(2).plus(SLACK).multipliedBy(maxNodes);
         this.requestTimeout = requestTimeout;
         this.closeNodes = closeNodes;
     }
 
-    private static RaftClient.Builder servedBy(List<? extends RaftService> nodes) {
-        RaftClient.Builder builder = RaftClient.builder();
+    private static RaftClientBuilder servedBy(List<? extends RaftService> nodes) {
+        RaftClientBuilder builder = new RaftClientBuilder();
         for (int i = 0; i < nodes.size(); i++) {
-            ClientBuilderAccess.of(builder).service("node " + (i + 1), nodes.get(i));
+            builder.service("node " + (i + 1), nodes.get(i));
         }
         return builder;
     }
@@ -101,10 +101,9 @@ public final class CapRequester implements AutoCloseable {
         Tls connections = Tls.open(tls);
         NetworkThreads threads = NetworkThreads.create("cap-client", 1);
         ClientCluster cluster = ClientCluster.of(clusterId, all, limits, connections, threads);
-        RaftClient.Builder nodes = ClientBuilderAccess.create()
+        RaftClientBuilder nodes = new RaftClientBuilder()
                 .connector(address -> new NettyRaftService(
                         HostAndPort.parse(address), cluster, limits, connections, credentials, threads))
-                .builder()
                 .addresses(all.stream().map(HostAndPort::toString).toList());
         CapRequester connected =
                 new CapRequester(nodes, all.size() + MemberPoller.MAX_MEMBERS, requestTimeout, threads::close);

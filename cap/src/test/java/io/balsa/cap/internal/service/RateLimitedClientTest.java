@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cap.CapOptions;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
@@ -32,10 +32,9 @@ class RateLimitedClientTest {
     private RaftService server;
 
     @AutoClose
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .connector(address -> request -> server.submit(request))
             .timer(timer)
-            .builder()
             .addresses(List.of("a"))
             .seed(7)
             .executor(Runnable::run)

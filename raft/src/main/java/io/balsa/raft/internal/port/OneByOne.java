@@ -2,7 +2,6 @@ package io.balsa.raft.internal.port;
 
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Responses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.port;
 
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Responses;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
@@ -23,9 +23,8 @@ class RaftClientFailoverTest extends ClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static RaftClient clientOf(TestCluster cluster) {
-        RaftClient.Builder builder = RaftClient.builder().attemptTimeout(Duration.ofSeconds(1));
-        cluster.servers.forEach((id, server) ->
-                ClientBuilderAccess.of(builder).service(id + ":1", server.node).builder());
+        RaftClientBuilder builder = new RaftClientBuilder().attemptTimeout(Duration.ofSeconds(1));
+        cluster.servers.forEach((id, server) -> builder.service(id + ":1", server.node));
         return builder.build();
     }
 
@@ -105,9 +104,8 @@ class RaftClientFailoverTest extends ClusterTest {
         RaftService losing = request -> service.submit(request)
                 .thenApply(response ->
                         asked.incrementAndGet() == 1 ? new ClientResponse.Unknown("the connection broke") : response);
-        return ClientBuilderAccess.create()
+        return new RaftClientBuilder()
                 .service("n1:1", losing)
-                .builder()
                 .attemptTimeout(TIMEOUT)
                 .build();
     }

@@ -7,9 +7,9 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.FailureCode;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
@@ -320,14 +320,13 @@ public class Cluster {
 
     /** The same, with other settings of the client. */
     public <T> T administer(
-            UnaryOperator<RaftClient.Builder> settings, Function<RaftClient, CompletableFuture<T>> request) {
+            UnaryOperator<RaftClientBuilder> settings, Function<RaftClient, CompletableFuture<T>> request) {
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(
                 timeout().toMillis());
         try (NetworkThreads threads = NetworkThreads.create("admin", 1)) {
             Function<HostAndPort, NettyRaftService> connector = connector(limits, threads);
-            try (RaftClient client = ClientBuilderAccess.of(settings.apply(RaftClient.builder()))
+            try (RaftClient client = settings.apply(new RaftClientBuilder())
                     .connector(address -> connector.apply(HostAndPort.parse(address)))
-                    .builder()
                     .addresses(resolve().nodes().stream()
                             .map(HostAndPort::toString)
                             .toList())

@@ -2,7 +2,7 @@ package io.balsa.server.command.connection;
 
 import io.balsa.cap.internal.client.DefaultLevelService;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.client.ClientCluster;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.RaftConnection;
@@ -37,13 +37,12 @@ final class CommandClient implements AutoCloseable {
         Tls tls = Tls.open(options.tls());
         threads = NetworkThreads.create("command", 1);
         ClientCluster cluster = ClientCluster.of(options.clusterId(), addresses, limits, tls, threads);
-        client = ClientBuilderAccess.create()
+        client = new RaftClientBuilder()
                 .connector(address -> {
                     RaftConnection connection = new NettyRaftService(
                             HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads);
                     return nodesChooseLevel ? new DefaultLevelService(connection, () -> isDegraded = true) : connection;
                 })
-                .builder()
                 .addresses(addresses.stream().map(HostAndPort::toString).toList())
                 .executor(Runnable::run)
                 .attemptTimeout(half.compareTo(LONGEST_ATTEMPT) < 0 ? half : LONGEST_ATTEMPT)

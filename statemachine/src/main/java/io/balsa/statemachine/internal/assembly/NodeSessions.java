@@ -5,11 +5,11 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.raft.internal.client.SharedState;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.MemberChanges;
 import io.balsa.raft.internal.network.client.NettyRaftService;
@@ -263,14 +263,13 @@ public final class NodeSessions implements AutoCloseable {
                 .forSessionTtlMillis(options.ttl().toMillis())
                 .withPurpose(ClientPurpose.MEMBER);
         RaftService checked = check.apply(service);
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .service(clientAddress, checked)
                 .connector(address -> check.apply(memberAddresses
                         .apply(address)
                         .map(member -> new NettyRaftService(member, clusterId, GROUP, limits, tls, network))
                         .orElseGet(() ->
                                 new NettyRaftService(HostAndPort.parse(address), clusterId, limits, tls, network))))
-                .builder()
                 .name(node.id().value())
                 .preferred(clientAddress)
                 .executor(Runnable::run)

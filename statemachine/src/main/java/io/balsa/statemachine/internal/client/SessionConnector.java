@@ -2,11 +2,11 @@ package io.balsa.statemachine.internal.client;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.ClientMachine;
 import io.balsa.raft.internal.client.ClientMachines;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.raft.internal.client.ThreadTimer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.Dispatcher;
 import io.balsa.raft.internal.client.engine.MemberPoller;
 import io.balsa.raft.internal.network.client.ClientCluster;
@@ -80,13 +80,12 @@ public final class SessionConnector {
         NetworkThreads threads = NetworkThreads.create("session", 1);
         ClientCluster cluster = ClientCluster.of(options.clusterId(), servers, limits, tls, threads);
         ThreadTimer timer = machine.timer("balsa-client-session");
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .connector(address -> machine.wayTo(
                         address,
                         new NettyRaftService(
                                 HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads)))
                 .timer(timer)
-                .builder()
                 .name("session")
                 .addresses(names)
                 .batchOn(machine.loopOn(turn -> threads.taskLoop().execute(turn)))

@@ -1,13 +1,13 @@
 package io.balsa.statemachine.internal.tracing;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.internal.node.requests.FailureCounts;
 import io.balsa.raft.internal.port.ClientIdentity;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.RequestTrace;
-import io.balsa.raft.node.FailureCounts;
+import io.balsa.raft.internal.port.Responses;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Responses;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

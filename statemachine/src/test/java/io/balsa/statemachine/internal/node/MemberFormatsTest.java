@@ -10,7 +10,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.client.NettyRaftService;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.internal.peers.HostAndPort;
@@ -228,10 +228,9 @@ class MemberFormatsTest {
     }
 
     static RaftClient connect(TestCluster cluster) {
-        return ClientBuilderAccess.create()
+        return new RaftClientBuilder()
                 .connector(address ->
                         new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
-                .builder()
                 .addresses(List.of(cluster.clientAddresses().split(",")))
                 .build();
     }

@@ -15,6 +15,7 @@ import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
+import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -44,6 +45,8 @@ public final class Dispatcher {
 
     /** What this package needs of the public one, whose own methods can't name a type that is not exported. */
     public interface Access {
+        RaftClient clientOver(Dispatcher dispatcher);
+
         Dispatcher dispatcherOf(RaftClient client);
 
         /** Sets {@link RequestException#reason}. */
@@ -51,7 +54,7 @@ public final class Dispatcher {
     }
 
     /**
-     * The values of {@link RaftClient.Builder}.
+     * The values of {@code RaftClientBuilder}.
      *
      * @param thread the preferred thread of the loop; empty for the one that finds it idle
      */
@@ -123,8 +126,18 @@ public final class Dispatcher {
     }
 
     /** Called once by {@link RaftClient}. */
-    public static void grant(Access granted) {
-        access = granted;
+    public static void install(Access installed) {
+        access = installed;
+    }
+
+    /** Creates the front of this dispatcher. */
+    public RaftClient newClient() {
+        try {
+            MethodHandles.lookup().ensureInitialized(RaftClient.class);
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+        return access.clientOver(this);
     }
 
     static RequestException because(RequestException failure, String reason) {

@@ -6,8 +6,8 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Durations;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.MemberChanges;
 import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.reads.FunctionReads;
@@ -49,19 +49,17 @@ public final class GroupCalls implements AutoCloseable {
         // The service of this node, which may start later.
         RaftService node = port.clients().service(group);
         own = layer.map(present -> new OwnCommands(present, node));
-        commands = ClientBuilderAccess.create()
+        commands = new RaftClientBuilder()
                 .service(port.address(), own.isPresent() ? own.get() : node)
                 .connector(leader -> port.links().to(leader, group))
                 .timer(port.timer().shared())
-                .builder()
                 .name(group)
                 .batchOn(port.threads().taskLoop()::execute)
                 .executor(port.answers())
                 .build();
-        reads = ClientBuilderAccess.create()
+        reads = new RaftClientBuilder()
                 .service(port.address(), request -> node.submit(request).thenApply(GroupCalls::withoutHint))
                 .timer(port.timer().shared())
-                .builder()
                 .name(group + "-reads")
                 .executor(port.answers())
                 .build();

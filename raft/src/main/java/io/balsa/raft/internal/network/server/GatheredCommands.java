@@ -2,8 +2,8 @@ package io.balsa.raft.internal.network.server;
 
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
+import io.balsa.raft.internal.port.Responses;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.Responses;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

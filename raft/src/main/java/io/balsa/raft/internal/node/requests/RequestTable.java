@@ -1,7 +1,5 @@
 package io.balsa.raft.internal.node.requests;
 
-import io.balsa.raft.node.FailureCounts;
-import io.balsa.raft.node.NodeFigures;
 import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
 import java.util.Arrays;

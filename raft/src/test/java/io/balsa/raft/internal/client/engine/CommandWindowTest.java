@@ -6,7 +6,7 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.health.ApplyCost;
 import io.balsa.raft.internal.health.NextLeader;
@@ -32,10 +32,9 @@ class CommandWindowTest {
     private final FakeService server = new FakeService();
 
     @AutoClose
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .service("a", server)
             .timer(time)
-            .builder()
             .executor(Runnable::run)
             .attemptTimeout(Duration.ofMinutes(1))
             .build();

@@ -7,7 +7,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.state.sessions.GroupSessions;
@@ -97,10 +97,9 @@ class GroupProposerRandomTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             FakeTimer time = new FakeTimer();
             Group group = new Group();
-            try (RaftClient client = ClientBuilderAccess.create()
+            try (RaftClient client = new RaftClientBuilder()
                     .service("a", group)
                     .timer(time)
-                    .builder()
                     .executor(Runnable::run)
                     .seed(seed)
                     .build()) {
@@ -115,10 +114,9 @@ class GroupProposerRandomTest {
     @CsvSource({"10, 60 60", "1048576, 60 17 17 17 9"})
     void onlyLargeResultsLimitTheCommandsPerRoundTrip(int resultBytes, String expected) {
         Group group = new Group();
-        try (RaftClient client = ClientBuilderAccess.create()
+        try (RaftClient client = new RaftClientBuilder()
                 .service("a", group)
                 .timer(new FakeTimer())
-                .builder()
                 .executor(Runnable::run)
                 .build()) {
             GroupProposer proposer = new GroupProposer(client, Optional.empty(), index -> {});

@@ -8,7 +8,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -92,10 +92,9 @@ class MemberPollerTest implements MemberPoller.Servers {
     }
 
     private void connect(String... addresses) {
-        client = ClientBuilderAccess.create()
+        client = new RaftClientBuilder()
                 .connector(this::connectionTo)
                 .timer(timer.shared())
-                .builder()
                 .addresses(List.of(addresses))
                 .seed(7)
                 .executor(Runnable::run)

@@ -6,7 +6,7 @@ import io.balsa.raft.client.FakeService;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
@@ -29,12 +29,11 @@ class OwnNodeTest {
     private final FakeTimer timer = new FakeTimer();
     private final FakeService own = new FakeService();
     private final FakeService leader = new FakeService().answers(FROM_LEADER);
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .service("own", own)
             .service("leader", leader)
             .connector(address -> leader)
             .timer(timer)
-            .builder()
             .preferred("own")
             .executor(Runnable::run)
             .build();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.internal.port.LinkObserver.Failure;
@@ -35,10 +35,9 @@ class StandbyLinksTest implements MemberPoller.Servers {
     private final List<Boolean> contacts = new ArrayList<>();
     private final Set<String> silent = new HashSet<>();
     private final List<String> requests = new ArrayList<>();
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .connector(Server::new)
             .timer(timer.shared())
-            .builder()
             .addresses(List.of("a", "b", "c"))
             .seed(7)
             .executor(Runnable::run)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.loop.Loop;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import io.balsa.raft.port.ClientResponse;
@@ -33,10 +33,9 @@ class BatchResultsTest {
     private final FakeTimer clock = new FakeTimer();
     private final FakeTimer alarms = new FakeTimer();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final RaftClient client = ClientBuilderAccess.create()
+    private final RaftClient client = new RaftClientBuilder()
             .service("a", request -> new CompletableFuture<>())
             .timer(clock)
-            .builder()
             .executor(this::execute)
             .maxPending(SIZE, 1 << 20)
             .build();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +22,9 @@ class ReadBatchTest {
     @Test
     void aResultThatCannotBeHandedToTheExecutorStillCompletesItsRead() {
         AtomicBoolean fails = new AtomicBoolean();
-        try (RaftClient client = ClientBuilderAccess.create()
+        try (RaftClient client = new RaftClientBuilder()
                 .service("a", request -> new CompletableFuture<>())
                 .timer(new FakeTimer())
-                .builder()
                 .executor(task -> {
                     if (fails.getAndSet(false)) {
                         throw new StackOverflowError();

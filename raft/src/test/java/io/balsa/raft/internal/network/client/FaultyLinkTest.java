@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.FakeService;
 import io.balsa.raft.internal.network.Patience;
 import io.balsa.raft.internal.network.server.NettyServiceServer;
@@ -66,9 +66,8 @@ class FaultyLinkTest {
         ServiceConnectionLimits limits = new ServiceConnectionLimits(
                         4 << 20, timeout.toMillis(), never, never, never, 50)
                 .forSessionTtlMillis(ttlMillis);
-        client = ClientBuilderAccess.create()
+        client = new RaftClientBuilder()
                 .connector(address -> new NettyRaftService(HostAndPort.parse(address), "", limits))
-                .builder()
                 .addresses(List.of(proxy.address().toString()))
                 .attemptTimeout(timeout)
                 .executor(Runnable::run)

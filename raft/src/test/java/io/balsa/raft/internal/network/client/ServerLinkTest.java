@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
@@ -427,10 +427,9 @@ class ServerLinkTest {
     }
 
     private CompletableFuture<?> callWithFiveSeconds() {
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .service("a", link)
                 .timer(loop)
-                .builder()
                 .executor(Runnable::run)
                 .build();
         var call = client.propose(new byte[1], Duration.ofSeconds(5), true);

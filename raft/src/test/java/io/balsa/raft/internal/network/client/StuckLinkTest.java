@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.connection.NetworkThreads;
 import io.balsa.raft.internal.network.connection.Tls;
 import io.balsa.raft.internal.network.server.NettyServiceServer;
@@ -85,9 +85,8 @@ class StuckLinkTest {
             ClientCluster cluster = ClientCluster.of("shop", List.of(balancer.address()), limits, Tls.NONE, threads);
             NettyRaftService connection =
                     new NettyRaftService(balancer.address(), cluster, limits, Tls.NONE, Optional.empty(), threads);
-            try (RaftClient client = ClientBuilderAccess.create()
+            try (RaftClient client = new RaftClientBuilder()
                     .connector(address -> connection)
-                    .builder()
                     .addresses(List.of(balancer.address().toString()))
                     .executor(Runnable::run)
                     .build()) {

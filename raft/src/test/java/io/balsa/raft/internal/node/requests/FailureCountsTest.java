@@ -3,8 +3,6 @@ package io.balsa.raft.internal.node.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.node.commands.Proposal;
-import io.balsa.raft.node.FailureCounts;
-import io.balsa.raft.node.NodeFigures;
 import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -40,7 +40,6 @@ import io.balsa.statemachine.internal.proto.Token;
 import io.balsa.statemachine.internal.proto.Transact;
 import io.balsa.statemachine.internal.proto.Transacted;
 import io.balsa.statemachine.internal.proto.User;
-import io.balsa.statemachine.node.NodeUser;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

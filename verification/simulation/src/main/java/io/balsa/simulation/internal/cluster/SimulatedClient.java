@@ -1,8 +1,8 @@
 package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.Watcher;
@@ -190,15 +190,14 @@ public final class SimulatedClient implements ClientProcess {
         Optional<SimulatedBalancer> balancer = cluster.get().plan().kinds().contains(Fault.ONE_REACHABLE_NODE)
                 ? Optional.of(new SimulatedBalancer(cluster, name, this::isGone))
                 : Optional.empty();
-        RaftClient.Builder client = RaftClient.builder();
+        RaftClientBuilder client = new RaftClientBuilder();
         if (!delays.isEmbedded()) {
             client.batchOn(turn -> world.after(delays.nextNanos(), () -> whenAwake(turn)));
         }
-        return ClientBuilderAccess.of(client)
-                .connector(address -> balancer.<RaftService>map(there -> request -> submit(there, address, request))
-                        .orElseGet(() -> new Link(address)))
+        return client.connector(
+                        address -> balancer.<RaftService>map(there -> request -> submit(there, address, request))
+                                .orElseGet(() -> new Link(address)))
                 .timer(new ClientTimer())
-                .builder()
                 .name(name)
                 .addresses(
                         balancer.isPresent()

@@ -2,7 +2,7 @@ package io.balsa.simulation.internal.scenarios;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.network.client.ServiceConnectionLimits;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.Fault;
@@ -114,7 +114,7 @@ public final class FaultyPaths {
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
                 .withRequestTimeoutMillis(REQUEST_TIMEOUT.toMillis())
                 .forSessionTtlMillis(ttl.toMillis());
-        return ClientBuilderAccess.create()
+        return new RaftClientBuilder()
                 .connector(address -> path.linkTo(
                         cluster.nodes().stream()
                                 .filter(node -> node.clientAddress().equals(address))
@@ -122,7 +122,6 @@ public final class FaultyPaths {
                                 .orElseThrow(),
                         limits))
                 .timer(process.timer())
-                .builder()
                 .addresses(
                         random.nextBoolean()
                                 ? cluster.clientAddresses()

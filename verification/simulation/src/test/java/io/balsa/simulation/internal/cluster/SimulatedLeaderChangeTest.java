@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.GroupProposer;
 import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;
@@ -271,17 +271,16 @@ class SimulatedLeaderChangeTest {
 
         Writer(Site site) {
             SimulatedClient process = new SimulatedClient(() -> cluster, 0, "writer" + writers.size());
-            RaftClient.Builder builder = ClientBuilderAccess.create()
+            RaftClientBuilder builder = new RaftClientBuilder()
                     .connector(SimulatedLeaderChangeTest.this::linkTo)
                     .timer(process.timer())
-                    .builder()
                     .executor(Runnable::run)
                     .seed(process.random().nextLong());
             if (site == Site.REMOTE) {
                 builder.addresses(cluster.clientAddresses());
             } else {
                 SimulatedNode own = site == Site.LEADER ? leader : others().get(site == Site.SUCCESSOR ? 0 : 1);
-                ClientBuilderAccess.of(builder).service(own.clientAddress(), request -> submit(own, request));
+                builder.service(own.clientAddress(), request -> submit(own, request));
             }
             command = product == Product.GROUP ? proposer(builder.build()) : session(builder.build(), process);
             CompletableFuture<Long> first = command.get();

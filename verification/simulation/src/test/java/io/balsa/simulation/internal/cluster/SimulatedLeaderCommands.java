@@ -4,8 +4,8 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.client.engine.GroupProposer;
 import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.platform.threads.TaskKind;
@@ -163,14 +163,13 @@ public final class SimulatedLeaderCommands implements Workload {
             index = server.index();
             isGone = gone;
             random = context.random("member " + process);
-            RaftClient client = ClientBuilderAccess.create()
+            RaftClient client = new RaftClientBuilder()
                     .service(server.clientAddress(), request -> {
                         cluster.ledger().arrived(request);
                         return node.submit(request);
                     })
                     .connector(this::connect)
                     .timer(this)
-                    .builder()
                     .batchOn(this::soon)
                     .executor(this::soon)
                     .seed(random.nextLong())

@@ -7,8 +7,8 @@ import static io.balsa.simulation.internal.cluster.ReadingCluster.submit;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.node.NodeBatches;
 import io.balsa.raft.internal.node.RaftNode;
@@ -129,10 +129,9 @@ public final class SimulatedReadBatches {
 
         @Override
         public void embed(SimulatedNode server, RaftNode node, BooleanSupplier isGone) {
-            RaftClient client = ClientBuilderAccess.create()
+            RaftClient client = new RaftClientBuilder()
                     .service(server.clientAddress(), node)
                     .timer(this)
-                    .builder()
                     .executor(task -> schedule(MICRO, task))
                     .seed(random.nextLong())
                     .build();

@@ -4,7 +4,7 @@ import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
 import io.balsa.races.Timers;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +13,9 @@ import java.util.concurrent.TimeUnit;
 class GroupProposerRaceTest extends RaceTest {
     @Override
     protected void scenario(Threads threads) {
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .service("a", request -> new CompletableFuture<>())
                 .timer(new Timers(task -> {}))
-                .builder()
                 .executor(Runnable::run)
                 .seed(1)
                 .build();

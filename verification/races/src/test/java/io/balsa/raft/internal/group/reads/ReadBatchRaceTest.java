@@ -5,7 +5,7 @@ import io.balsa.races.Threads;
 import io.balsa.races.Timers;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.internal.client.ClientBuilderAccess;
+import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.state.hosted.FunctionBatch;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayDeque;
@@ -23,10 +23,9 @@ class ReadBatchRaceTest extends RaceTest {
     @Override
     protected void scenario(Threads threads) {
         Queue<Runnable> completions = new ArrayDeque<>();
-        RaftClient client = ClientBuilderAccess.create()
+        RaftClient client = new RaftClientBuilder()
                 .service("a", request -> new CompletableFuture<>())
                 .timer(new Timers(task -> {}))
-                .builder()
                 .executor(task -> {
                     synchronized (completions) {
                         completions.add(task);

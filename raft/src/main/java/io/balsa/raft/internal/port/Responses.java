@@ -1,5 +1,6 @@
-package io.balsa.raft.port;
+package io.balsa.raft.internal.port;
 
+import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 
 /**

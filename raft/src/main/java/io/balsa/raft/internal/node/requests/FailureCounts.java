@@ -1,4 +1,4 @@
-package io.balsa.raft.node;
+package io.balsa.raft.internal.node.requests;
 
 import io.balsa.raft.port.ClientResponse;
 import java.util.HashMap;

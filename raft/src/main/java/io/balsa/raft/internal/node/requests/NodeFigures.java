@@ -1,4 +1,4 @@
-package io.balsa.raft.node;
+package io.balsa.raft.internal.node.requests;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.balsa.statemachine.node;
+package io.balsa.statemachine.internal.node.permissions;
 
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.access.Grant;
@@ -38,9 +38,9 @@ public interface NodeUser {
      */
     void require(Demand demand);
 
-    /** Like {@link CoordinationNode#withoutSession}. */
+    /** Like {@code CoordinationNode.withoutSession}. */
     StateClient withoutSession(SessionOptions options);
 
-    /** Like {@link CoordinationNode#openSession(SessionOptions)}. */
+    /** Like {@code CoordinationNode.openSession}. */
     Session openSession(SessionOptions options);
 }

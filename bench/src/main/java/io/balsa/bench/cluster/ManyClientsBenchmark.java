@@ -1,5 +1,6 @@
 package io.balsa.bench.cluster;
 
+import org.openjdk.jmh.annotations.Fork;
 import io.balsa.bench.Findings;
 import io.balsa.bench.OwnJvmBenchmark;
 import io.balsa.lock.DistributedLock;
@@ -38,7 +39,13 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * What a change of leader costs many clients of a cluster with a key. Each has a session with the default options, and
  * holds a lock. The score is the time from the fault until every client has completed a new write.
+ *
+ * <p>The clients share one JVM, where real ones have a JVM each. In a failover their thousands of threads starve its
+ * optimizing compiler, and deoptimized code then runs in the interpreter. So that JVM uses only the quick compiler.
  */
+@Fork(
+        value = 1,
+        jvmArgsPrepend = {"-Xms1g", "-Xmx1g", "-XX:TieredStopAtLevel=1"})
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @Warmup(iterations = 0)

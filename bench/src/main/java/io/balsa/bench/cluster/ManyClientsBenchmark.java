@@ -1,6 +1,5 @@
 package io.balsa.bench.cluster;
 
-import org.openjdk.jmh.annotations.Fork;
 import io.balsa.bench.Findings;
 import io.balsa.bench.OwnJvmBenchmark;
 import io.balsa.lock.DistributedLock;
@@ -27,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.client;
 
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
  */
 public final class RedeliveringListener<T> implements Consumer<T> {
     private final Consumer<? super T> listener;
+    private final BinaryOperator<T> merge;
     private final Redelivery redelivery;
 
     /** What the listener threw on, or null. Only the owner's calls use it. */
@@ -22,18 +24,29 @@ public final class RedeliveringListener<T> implements Consumer<T> {
      * @param inTurn runs a task between the owner's calls
      */
     public RedeliveringListener(String subject, Consumer<? super T> listener, Consumer<Runnable> inTurn) {
-        this.listener = listener;
-        this.redelivery = new Redelivery(subject, () -> inTurn.accept(this::redeliver));
+        this(subject, listener, inTurn, (earlier, later) -> later);
     }
 
-    private void redeliver() {
-        if (missed != null && !isClosed) {
-            accept(missed);
-        }
+    /** @param merge adds what the listener has missed to a later state, which would not include it otherwise */
+    public RedeliveringListener(
+            String subject, Consumer<? super T> listener, Consumer<Runnable> inTurn, BinaryOperator<T> merge) {
+        this.listener = listener;
+        this.merge = merge;
+        this.redelivery = new Redelivery(subject, () -> inTurn.accept(this::redeliver));
     }
 
     @Override
     public void accept(T state) {
+        deliver(missed == null ? state : merge.apply(missed, state));
+    }
+
+    private void redeliver() {
+        if (missed != null && !isClosed) {
+            deliver(missed);
+        }
+    }
+
+    private void deliver(T state) {
         missed = null;
         try {
             listener.accept(state);

@@ -293,7 +293,12 @@ public final class ThreadTimer implements Timer {
             if (closed || (next == TimerWheel.NEVER && !isWorking)) {
                 return Long.MAX_VALUE;
             }
-            return isWorking ? 0 : Math.max(0, (next << TICK_SHIFT) - passedNanos());
+            long rest = isWorking ? 0 : Math.max(0, (next << TICK_SHIFT) - passedNanos());
+            if (rest == 0) {
+                // The thread may sleep beyond this tick, and the caller waits until it has advanced the wheel.
+                earlier.signal();
+            }
+            return rest;
         } finally {
             lock.unlock();
         }

@@ -28,8 +28,8 @@ public interface RaftService {
 
     /**
      * Takes back a request that still waits for a connection. Its response is then {@link ClientResponse.Unavailable}, and
-     * is there when this method returns. If the request may have been sent, its response may still come, but the service
-     * opens no other connection for its sake.
+     * is there when this method returns. If the request may have been sent, its response may still come, but an
+     * {@linkplain #observeLink observed} link opens no other connection for its sake.
      *
      * @param submitted the future that {@link #submit} returned
      */

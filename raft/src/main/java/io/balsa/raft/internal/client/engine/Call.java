@@ -134,6 +134,11 @@ public abstract class Call<T> extends ChargedCall {
         return false;
     }
 
+    /** Whether it is a keep-alive, a renewal or a release. */
+    boolean isUpkeep() {
+        return kind() == CallRoom.Kind.UPKEEP;
+    }
+
     /** Whether an attempt without a response may have had an effect. */
     private boolean hasEffect() {
         return kind() == CallRoom.Kind.UPKEEP || kind() == CallRoom.Kind.COMMAND;

@@ -123,8 +123,7 @@ public final class Endpoints {
         learned = learned.stream().filter(other -> !other.equals(address)).toList();
         silent.remove(address);
         unverified.remove(address);
-        unconnected.remove(address);
-        loggedIn.remove(address);
+        forgetStandby(address);
         close(connected.remove(address));
     }
 
@@ -137,6 +136,12 @@ public final class Endpoints {
             unconnected.add(address);
             loggedIn.remove(address);
         }
+    }
+
+    /** Notes that {@link StandbyLinks} no longer observes a server. */
+    void forgetStandby(String address) {
+        unconnected.remove(address);
+        loggedIn.remove(address);
     }
 
     /** Whether a request to a server would first have to connect, although the client has other connections. */

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * with the same names. So the client first asks that address for its status, and uses it only if the process there is the one that the hint
  * names. Otherwise, or if that takes too long, the follower forwards, and the client goes on probing in the background.
  *
- * <p>An address at which the client is logged in already needs no probe.
+ * <p>An ordinary command needs no probe of an address at which the client is logged in already.
  *
  * <p>Commands wait while the route changes, and are then sent in the order of their calls. Owned by the loop.
  */
@@ -101,8 +101,9 @@ final class LeaderRoute {
             call.attemptLeader();
             return;
         }
-        if (!hint.clientAddress().equals(from) && endpoints.hasStandbyAt(hint.clientAddress())) {
+        if (!call.isUpkeep() && !hint.clientAddress().equals(from) && endpoints.hasStandbyAt(hint.clientAddress())) {
             // A probe would be late at a busy leader, and forwarding would then cost that a handshake per client.
+            // Upkeep is forwarded without one, and must not wait long at a connection that has died unnoticed.
             endpoints.leader(hint.clientAddress());
             call.attemptLeader();
             return;

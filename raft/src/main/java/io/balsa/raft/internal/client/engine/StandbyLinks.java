@@ -74,6 +74,7 @@ final class StandbyLinks {
         for (Link link : List.copyOf(links.values())) {
             if (!addresses.contains(link.address) || !endpoints.isServiceOf(link.address, link.service)) {
                 links.remove(link.address).cancelDial.run();
+                endpoints.forgetStandby(link.address);
             }
         }
         List<Link> added = addresses.stream()
@@ -112,6 +113,7 @@ final class StandbyLinks {
     /** Forgets all links, until the next {@link #update}. */
     void reset() {
         links.values().forEach(link -> link.cancelDial.run());
+        links.keySet().forEach(endpoints::forgetStandby);
         links.clear();
     }
 

@@ -67,6 +67,11 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     }
 
     @Override
+    boolean isUpkeep() {
+        return isUpkeep(entrant);
+    }
+
+    @Override
     ClientRequest.Propose request(long remainingNanos) {
         long after = !isOrdered ? Entrant.UNORDERED : earlier == null ? 0 : earlier.sequence;
         hadPredecessor = after > 0;

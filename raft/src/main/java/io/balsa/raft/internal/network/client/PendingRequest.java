@@ -32,7 +32,7 @@ public final class PendingRequest extends ProgressFuture {
     private boolean sent;
 
     private boolean withdrawn;
-    /** Whether the caller has tried to withdraw it, and so no longer counts on its response. */
+    /** Whether the caller has tried to withdraw it. A session then sends it again, usually to another server. */
     private volatile boolean isGivenUp;
 
     private String group = "";

@@ -65,7 +65,7 @@ final class PendingRequests {
         return requests.isEmpty();
     }
 
-    /** Whether a caller still counts on a response. */
+    /** Whether any request was not given up. */
     boolean isAnyAwaited() {
         for (PendingRequest request : requests.values()) {
             if (!request.isGivenUp()) {

@@ -475,11 +475,18 @@ public final class ServerLink implements RaftService {
         }
     }
 
+    /**
+     * Whether a silent connection is worth the handshake of a spare. A client that observes its links has standby
+     * connections, over which it has sent again what it has given up here.
+     */
+    private boolean isAwaited() {
+        return LinkObserver.NONE.equals(observer) ? !pending.isEmpty() : pending.isAnyAwaited();
+    }
+
     private void tendSpare(long now, boolean isSilent) {
         if (spare == null) {
-            // A spare costs both sides a handshake, which is wasted once the calls have moved to another server.
             boolean isNeeded = isSilent
-                    ? pending.isAnyAwaited()
+                    ? isAwaited()
                     : slowTicks >= SLOW_TICKS && !pending.toCopy().isEmpty();
             if (isNeeded && now - spareRetryNanos >= 0) {
                 spare = new Lane(true);

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.FakeTimer;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.client.builder.RaftClientBuilder;
+import io.balsa.raft.internal.health.NextLeader;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.internal.port.LinkObserver.Failure;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +39,7 @@ class StandbyLinksTest implements MemberPoller.Servers {
     private final List<Boolean> contacts = new ArrayList<>();
     private final Set<String> silent = new HashSet<>();
     private final List<String> requests = new ArrayList<>();
+    private final Map<String, CompletableFuture<ClientResponse>> news = new HashMap<>();
     private final RaftClient client = new RaftClientBuilder()
             .connector(Server::new)
             .timer(timer.shared())
@@ -44,6 +49,34 @@ class StandbyLinksTest implements MemberPoller.Servers {
             .build();
 
     private String leader = "a";
+    private boolean reportsStatus;
+
+    private Optional<LeaderHint> hint() {
+        return Optional.of(new LeaderHint(NodeId.of(leader), leader, 1));
+    }
+
+    private ClientResponse statusOf(String address) {
+        return new ClientResponse.Status(new NodeStatus(
+                "main",
+                NodeId.of(address),
+                address.equals(leader) ? Role.LEADER : Role.FOLLOWER,
+                1,
+                hint(),
+                Configuration.of(List.of(NodeId.of("a"), NodeId.of("b"), NodeId.of("c"))),
+                0,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
+    }
 
     private final class Server implements RaftService {
         private final String address;
@@ -55,13 +88,19 @@ class StandbyLinksTest implements MemberPoller.Servers {
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
             requests.add(address + " " + request.getClass().getSimpleName());
+            if (NextLeader.isRequest(request)) {
+                return news.computeIfAbsent(address, _ -> new CompletableFuture<>());
+            }
+            if (request instanceof ClientRequest.Status && reportsStatus && !silent.contains(address)) {
+                return CompletableFuture.completedFuture(statusOf(address));
+            }
             if (silent.contains(address) || !request.isChange()) {
                 return new CompletableFuture<>();
             }
             return CompletableFuture.completedFuture(
                     address.equals(leader) || request instanceof ClientRequest.Forward
                             ? new ClientResponse.Applied(1, new byte[0])
-                            : new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of(leader), leader, 1))));
+                            : new ClientResponse.NotLeader(hint()));
         }
 
         @Override
@@ -205,6 +244,18 @@ class StandbyLinksTest implements MemberPoller.Servers {
     }
 
     @Test
+    void aKeepAliveWaitsHalfASecondForAStandbyThatIsDead() {
+        connectToAll();
+        leader = "c";
+        silent.add("c");
+        Dispatcher dispatcher = Dispatcher.of(client);
+        CompletableFuture<?> keepAlive = dispatcher.submit(
+                new ProposeCall(dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, true));
+        timer.advance(500);
+        assertThat(keepAlive).isCompleted();
+    }
+
+    @Test
     void asksEachServerOnceWhileTheLeaderIsFrozen() {
         connectToAll();
         silent.add("a");
@@ -213,6 +264,36 @@ class StandbyLinksTest implements MemberPoller.Servers {
         timer.advance(1_000);
         assertThat(call).isNotDone();
         assertThat(requests).containsExactlyInAnyOrder("a Propose", "b Status", "c Status");
+    }
+
+    @Test
+    void leavesAFrozenLeaderForTheStandbyThatAFollowerAnnounces() {
+        connectToAll();
+        silent.add("a");
+        reportsStatus = true;
+        requests.clear();
+        CompletableFuture<?> call = propose();
+        timer.advance(1_500);
+        assertThat(requests).containsExactlyInAnyOrder("a Propose", "b Status", "b ForPart", "c Status", "c ForPart");
+
+        requests.clear();
+        leader = "c";
+        news.get("b").complete(new ClientResponse.NotLeader(hint()));
+        assertThat(call).isCompleted();
+        assertThat(requests).startsWith("c Propose");
+    }
+
+    @Test
+    void leavesAFrozenLeaderForTheStandbyThatAStatusNames() {
+        connectToAll();
+        silent.add("a");
+        reportsStatus = true;
+        requests.clear();
+        CompletableFuture<?> call = propose();
+        leader = "b";
+        timer.advance(500);
+        assertThat(call).isCompleted();
+        assertThat(requests).startsWith("a Propose", "c Status", "b Propose");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.builder.RaftClientBuilder;
 import io.balsa.raft.internal.port.ClientRequest;
+import io.balsa.raft.internal.port.LinkObserver;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
@@ -284,6 +285,16 @@ class ServerLinkTest {
 
     @Test
     void aSilentServerGetsNoSpareOnceItsCallsHaveLeft() {
+        link.observeLink(new LinkObserver() {
+            @Override
+            public void opened() {}
+
+            @Override
+            public void closed() {}
+
+            @Override
+            public void failed(Failure failure, int hosts) {}
+        });
         var command = send(command(1));
         isServerPaused = true;
         loop.run(1_000);

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.session;
 
+import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.RedeliveringListener;
 import java.util.List;
 import java.util.Queue;
@@ -57,7 +58,8 @@ final class CacheListeners {
     /** Listeners that get each name again on which they have thrown. */
     Of<Set<String>> ofNames(String subject) {
         return register(listener -> {
-            ChangedNamesListener retrying = new ChangedNamesListener(subject, listener, this::redeliver);
+            ChangedNamesListener retrying =
+                    new ChangedNamesListener(subject, listener, ApplicationThreads.shared(), this::redeliver);
             return new Subscriber<>(retrying, retrying::close);
         });
     }

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  */
 final class ChangedNamesListener implements Consumer<Set<String>> {
     private final Consumer<? super Set<String>> listener;
+    private final Executor threads;
     private final Consumer<Runnable> inTurn;
     private final Redelivery redelivery;
 
@@ -31,52 +33,70 @@ final class ChangedNamesListener implements Consumer<Set<String>> {
     /** The last failure of the current round of retries, or null. Used only in the owner's turn. */
     private Throwable retryFailure;
 
+    /** Whether a call of {@link #retryNext} is waiting for its turn. Used only in the owner's turn. */
+    private boolean isTurnRequested;
+
     private volatile boolean isClosed;
 
     /**
      * @param subject what the listener follows, for the log
+     * @param threads runs the retries, which may block
      * @param inTurn runs a task between the owner's calls, or drops it if the owner is closed
      */
-    ChangedNamesListener(String subject, Consumer<? super Set<String>> listener, Consumer<Runnable> inTurn) {
+    ChangedNamesListener(
+            String subject, Consumer<? super Set<String>> listener, Executor threads, Consumer<Runnable> inTurn) {
         this.listener = listener;
+        this.threads = threads;
         this.inTurn = inTurn;
-        this.redelivery = new Redelivery(subject, this::retryAll);
+        this.redelivery = new Redelivery(subject, () -> inTurn.accept(this::retryAll));
     }
 
     @Override
     public void accept(Set<String> names) {
         List<String> failedBefore = names.stream().filter(failed::contains).toList();
-        Set<String> others = new TreeSet<>(names);
+        SortedSet<String> others = new TreeSet<>(names);
         failedBefore.forEach(others::remove);
         if (!others.isEmpty()) {
-            deliver(Collections.unmodifiableSet(others)).ifPresent(redelivery::failed);
+            deliverTogether(others);
         }
         for (String name : failedBefore) {
             deliverAlone(name).ifPresent(redelivery::failed);
         }
     }
 
-    /** Takes one turn per name, so that new changes are delivered in between. */
-    private void retryAll() {
-        inTurn.accept(() -> due.addAll(failed));
-        AtomicBoolean hasRetried = new AtomicBoolean();
-        do {
-            hasRetried.set(false);
-            inTurn.accept(() -> hasRetried.set(retryNext()));
-        } while (hasRetried.get());
+    private void deliverTogether(SortedSet<String> names) {
+        Optional<Throwable> failure = deliver(Collections.unmodifiableSet(names));
+        failure.ifPresent(redelivery::failed);
+        if (failure.isPresent() && names.size() > 1) {
+            // Most of them may be good, so they wait neither for the backoff nor for earlier failed names.
+            names.reversed().forEach(due::addFirst);
+            requestTurn();
+        }
     }
 
-    /** Returns false at the end of the round. The backoff starts only then, or a slow listener would get no pause. */
-    private boolean retryNext() {
+    private void retryAll() {
+        due.addAll(failed);
+        requestTurn();
+    }
+
+    /** Each retry takes a turn of its own, so that new changes are delivered in between. */
+    private void requestTurn() {
+        if (!isTurnRequested) {
+            threads.execute(() -> inTurn.accept(this::retryNext));
+            isTurnRequested = true;
+        }
+    }
+
+    /** The backoff starts only at the end of a round, or a slow listener would get no pause. */
+    private void retryNext() {
+        isTurnRequested = false;
         if (!due.isEmpty()) {
             deliverAlone(due.getFirst()).ifPresent(failure -> retryFailure = failure);
-            return true;
-        }
-        if (retryFailure != null) {
+            requestTurn();
+        } else if (retryFailure != null) {
             redelivery.failed(retryFailure);
             retryFailure = null;
         }
-        return false;
     }
 
     private Optional<Throwable> deliverAlone(String name) {

@@ -218,8 +218,9 @@ public final class KeyValueCache implements AutoCloseable {
 
     /**
      * Calls a listener after changes. The listeners of a cache run one at a time, and later changes wait for them. If
-     * the listener throws, it gets each of those names again in a call of its own, after 100 ms to 10 s, or at once
-     * when that name changes again. Other names arrive without them, so one bad value does not block the listener.
+     * the listener throws, it gets each of those names again in a call of its own: at once if the call had several,
+     * and then after 100 ms to 10 s, or when that name changes again. Other names arrive without them, so one bad value
+     * does not block the listener.
      *
      * @param listener gets the names whose value has changed, also those that have none any more
      */

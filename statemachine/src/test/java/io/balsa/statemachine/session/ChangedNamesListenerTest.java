@@ -2,10 +2,12 @@ package io.balsa.statemachine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
@@ -22,7 +24,8 @@ class ChangedNamesListenerTest {
     private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
     private final Set<String> bad = new HashSet<>();
     private final List<Set<String>> calls = new ArrayList<>();
-    private final ChangedNamesListener listener = new ChangedNamesListener("the test", this::onChange, this::inTurn);
+    private final ChangedNamesListener listener =
+            new ChangedNamesListener("the test", this::onChange, Thread::startVirtualThread, this::inTurn);
 
     private void onChange(Set<String> names) {
         calls.add(names);
@@ -89,6 +92,37 @@ class ChangedNamesListenerTest {
         change("a", "b", "c");
         assertThat(List.of(nextRetry(), nextRetry(), nextRetry(), nextRetry(), nextRetry()))
                 .containsExactly(Set.of("a"), Set.of("b"), Set.of("c"), Set.of("b"), Set.of("b"));
+    }
+
+    @Test
+    void theNamesOfAFailedSetDoNotWaitForTheBackoff() {
+        Thread test = Thread.currentThread();
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        // The end of a backoff asks for its turn on another thread, and never gets it.
+        ChangedNamesListener inBackoff = new ChangedNamesListener("the test", this::onChange, tasks::add, turn -> {
+            if (Thread.currentThread().equals(test)) {
+                turn.run();
+            }
+        });
+        bad.addAll(List.of("old", "b"));
+        inBackoff.accept(Set.of("old"));
+        inBackoff.accept(Set.of("a", "b", "c"));
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        inBackoff.close();
+
+        assertThat(calls).containsExactly(Set.of("old"), Set.of("a", "b", "c"), Set.of("a"), Set.of("b"), Set.of("c"));
+    }
+
+    @Test
+    void theNamesOfANewFailedSetOvertakeARoundOfRetries() throws InterruptedException {
+        bad.addAll(List.of("a", "b", "y"));
+        change("a", "b");
+        assertThat(nextRetry()).containsExactly("a");
+        change("x", "y");
+        assertThat(List.of(nextRetry(), nextRetry(), nextRetry()))
+                .containsExactly(Set.of("x"), Set.of("y"), Set.of("b"));
     }
 
     @Test

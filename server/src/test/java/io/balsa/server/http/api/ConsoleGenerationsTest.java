@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console of a node that restarts without its data, and so issues the same revisions again, in a browser. */
 @Tag("slow")
-@Tag("full")
 class ConsoleGenerationsTest {
     @TempDir
     private static Path directory;
@@ -117,6 +116,7 @@ class ConsoleGenerationsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void anOpenKeyShowsOnlyTheRevisionsOfThePresentGeneration(boolean showsEarlierRevision) {
         long revision = open("old 1", "old 2");
         if (showsEarlierRevision) {
@@ -159,6 +159,7 @@ class ConsoleGenerationsTest {
     }
 
     @Test
+    @Tag("full")
     void theConsentToOverwriteEndsWithItsGeneration() {
         open("first");
         browser.click("#key", "Edit");
@@ -175,6 +176,7 @@ class ConsoleGenerationsTest {
     }
 
     @Test
+    @Tag("full")
     void aDeletionSparesTheSameRevisionOfAnotherGeneration() {
         long revision = open("old");
         browser.click("#key", "Delete…");
@@ -187,6 +189,7 @@ class ConsoleGenerationsTest {
     }
 
     @Test
+    @Tag("full")
     void aDraftCreatesItsKeyInAClusterThatIsStillEmpty() {
         open("old");
         browser.click("#key", "Edit");
@@ -202,6 +205,7 @@ class ConsoleGenerationsTest {
 
     /** That write gives the cluster its generation, which the page does not know yet. */
     @Test
+    @Tag("full")
     void anEditRightAfterTheFirstWriteOfAClusterIsNoConflict() {
         serve();
         browser.visit("http://" + address + "/#keys");

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console of a cluster of three whose nodes stop, are cut off or respond slowly, in a browser. */
 @Tag("slow")
-@Tag("full")
 class ConsoleOutagesTest {
     @TempDir
     private static Path directory;
@@ -111,6 +110,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void aFollowersConsoleShowsAndChangesTheSameAsTheLeaders() {
         visit(followers.get(0), "");
         assertHeadline("good", "Healthy: " + leader + " leads, 3 of 3 voters work");
@@ -129,6 +129,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void onlyTheLeaderKnowsForHowLongItHasLed() {
         cluster.stop(followers.get(0));
         cluster.start(followers.get(0));
@@ -161,6 +162,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void theMinorityOfAPartitionIsGrayAndOverwritesNothingWhenItHeals() {
         visit(leader, "#key=still");
         browser.click("#key", "Edit");
@@ -185,6 +187,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeWithoutALeaderSaysWhatIsMissingAndWhatToDo() {
         visit(leader, "#instance=shop&instance=well&lock=job");
         browser.awaitAll("#lock", "holds it");
@@ -243,6 +246,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void thePageOfANodeThatHasStoppedIsOldUntilItRespondsAgain() {
         visit(leader, "#services");
         browser.awaitAll("#services tbody", "well");
@@ -267,6 +271,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void rowsWaitForALateFirstStatusAndAreThenGray() {
         followers.forEach(cluster::stop);
         Awaitility.await()
@@ -323,6 +328,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void whatWasReadWithoutALeaderIsNotCurrentJustBecauseOneIsBack() {
         visit(leader, "#key=still");
         browser.awaitAll("#key tbody", "current");
@@ -339,6 +345,7 @@ class ConsoleOutagesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void anEditOnAFollowerOutlastsAFailoverAndIsAppliedOnce(boolean savesWithoutALeader) {
         visit(followers.get(0), "#key=still");
         browser.click("#key", "Edit");
@@ -360,6 +367,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void aSaveOnAFollowerThatIsInFlightDuringAFailoverIsAppliedOnce() {
         visit(followers.get(0), "#key=still");
         browser.click("#key", "Edit");
@@ -384,6 +392,7 @@ class ConsoleOutagesTest {
     }
 
     @Test
+    @Tag("full")
     void aWorkerWithoutALeaderClaimsNothingAboutTheCluster() {
         String first = "127.0.0.1:" + LocalPorts.free();
         String second = "127.0.0.1:" + LocalPorts.free();

@@ -283,7 +283,6 @@ class ConsoleTest {
     }
 
     @Test
-    @Tag("full")
     void textsOfUsersStayTexts() {
         String lock = "nasty " + NASTY;
         session.locks().acquire(LockRequest.exclusive(lock, MINUTE).showing(NASTY));

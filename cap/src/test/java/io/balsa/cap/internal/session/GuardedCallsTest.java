@@ -10,6 +10,7 @@ import io.balsa.cap.NoQuorumException;
 import io.balsa.cap.internal.manager.SimulatedCluster;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.statemachine.session.NoSuchKeyException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,16 @@ class GuardedCallsTest {
                     () -> CompletableFuture.failedFuture(new InvalidRequestException("an empty key")));
         }
         cluster.run(1);
+        assertThat(cluster.modes(1)).isEmpty();
+    }
+
+    @Test
+    void writesToAbsentKeysDoNotDegradeTheNode() {
+        for (int i = 0; i < 30; i++) {
+            calls.call(
+                    ConsistencyLevel.STRONG, true, () -> CompletableFuture.failedFuture(new NoSuchKeyException("k")));
+            cluster.run(1);
+        }
         assertThat(cluster.modes(1)).isEmpty();
     }
 

@@ -132,11 +132,9 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         String content;
         String origin = run.substring(0, run.indexOf('`', 1) + 1) + " on " + machine;
         if (name.startsWith(NEIGHBORS) && !page.endsWith("benchmarks.md")) {
-            content = page.endsWith("README.md")
-                    ? NeighborTables.plain(figures, facts) + origin
-                    : NeighborTables.detailed(figures, facts, false) + run + " " + machine;
+            content = NeighborTables.detailed(figures, facts, false) + run + " " + machine;
         } else if (name.equals(SUMMARY) && detailsOf(page).equals(page)) {
-            content = SummaryTables.plain(figures) + origin;
+            content = ReadmeTable.markdown(figures) + origin;
         } else if (name.equals(SUMMARY)) {
             content = SummaryTables.detailed(figures) + run + " " + machine + chart(page, name);
         } else if (name.equals(COMPARISON) && page.endsWith("benchmarks.md")) {

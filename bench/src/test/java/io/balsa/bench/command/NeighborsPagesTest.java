@@ -17,8 +17,6 @@ import org.apache.zookeeper.version.Info;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishes the real rows and facts of the preset {@code neighbors}, with invented figures. */
 class NeighborsPagesTest {
@@ -26,34 +24,23 @@ class NeighborsPagesTest {
     private Path directory;
 
     @Test
-    void readmeHasTheRowsWithoutNeighborsAndTheBestAndWorstWithThem() throws IOException {
-        assertThat(publish("README.md", "balsa").lines().filter(line -> line.endsWith("| 2 |")))
-                .containsExactly(
-                        "| without neighbors | 2 |",
-                        "| beside 50 sessions with 64 small puts each (Balsa's best) | 2 |",
-                        "| beside 2 writers of 100 KB values at 50 Mbps (Balsa's worst) | 2 |");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"README.md", "performance.md"})
-    void aPageNamesTheBundledZooKeeper(String page) throws IOException {
-        assertThat(publish(page, "balsa", "zookeeper"))
+    void aPageNamesTheBundledZooKeeper() throws IOException {
+        assertThat(publish("balsa", "zookeeper"))
                 .contains("in ms | Balsa | ZooKeeper " + Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO + " |");
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @ValueSource(strings = {"README.md", "performance.md"})
-    void aPageNamesTheInstalledEtcd(String page) throws IOException {
+    @Test
+    void aPageNamesTheInstalledEtcd() throws IOException {
         assumeTrue(Backend.ETCD.reasonIfMissing().isEmpty(), "needs etcd");
         Process etcd = new ProcessBuilder("etcd", "--version").start();
         String output = new String(etcd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         String version = output.replaceFirst("(?s)etcd Version: ([\\d.]+).*", "$1");
 
-        assertThat(publish(page, "etcd")).contains("in ms | etcd " + version + " |");
+        assertThat(publish("etcd")).contains("in ms | etcd " + version + " |");
     }
 
-    private String publish(String name, String... columns) throws IOException {
+    private String publish(String... columns) throws IOException {
         Figures figures = new Figures();
         Map<String, String> facts = new HashMap<>();
         for (Trial trial : new Presets(parameter -> List.of()).trials("neighbors")) {
@@ -62,7 +49,7 @@ class NeighborsPagesTest {
                 trial.describe(facts);
             }
         }
-        Path page = Files.writeString(directory.resolve(name), "<!-- neighbors: begin --><!-- neighbors: end -->");
+        Path page = Files.writeString(directory.resolve("performance.md"), "<!-- neighbors: begin --><!-- neighbors: end -->");
         new Report("neighbors", figures, facts).publish(page);
         return Files.readString(page);
     }

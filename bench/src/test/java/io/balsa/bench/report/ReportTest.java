@@ -159,23 +159,24 @@ class ReportTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ops/s, 300, 0, 300 | 100 | 200 | 1.5× faster",
-        "ops/s, 160, 0, 160 | 100 | 200 | 1.3× slower",
-        "ops/s, 230, 0, 230 | 100 | 200 | tie",
-        "ops/s, 170, 0, 170 | 100 | 200 | tie",
-        "ops/s, 300, 50, 300 | 100 | 200 | too noisy to tell",
-        "ms/op, 50, 0, 50 ms each | 100 ms each | 200 ms each | 2× faster",
-        "ms/op, 150, 0, 150 ms each | 100 ms each | 200 ms each | 1.5× slower",
+        "ops/s, 300, 0, 300 | SOFAJRaft: 200 | 1.5× faster",
+        "ops/s, 160, 0, 160 | SOFAJRaft: 200 | 1.3× slower",
+        "ops/s, 230, 0, 230 | SOFAJRaft: 200 | tie",
+        "ops/s, 170, 0, 170 | SOFAJRaft: 200 | tie",
+        "ops/s, 300, 50, 300 | SOFAJRaft: 200 | too noisy to tell",
+        "ms/op, 50, 0, 50 ms each | jgroups-raft: 100 ms each | 2× faster",
+        "ms/op, 150, 0, 150 ms each | jgroups-raft: 100 ms each | 1.5× slower",
     })
     void theVerdictComparesWithTheBestOtherProduct(String unit, int score, int scatter, String expected) {
+        figures.rows.clear();
         for (int round = 1; round <= 3; round++) {
             figures.cell("Raft read", "balsa").put(Figures.SCORE, round, score + scatter * (round - 2), unit);
             figures.cell("Raft read", "jgroups-raft").put(Figures.SCORE, round, 100, unit);
             figures.cell("Raft read", "sofa-jraft").put(Figures.SCORE, round, 200, unit);
         }
-        assertThat(SummaryTables.plain(figures))
+        assertThat(ReadmeTable.markdown(figures))
                 .containsOnlyOnce("Raft read")
-                .contains("| Raft read | " + expected + " |");
+                .contains("| Raft read (Balsa's worst) | " + expected + " |");
     }
 
     @Test
@@ -183,14 +184,14 @@ class ReportTest {
         figures.cell("Raft commit", "balsa").put(Figures.SCORE, 1, 900, "ops/s");
         figures.cell("Raft read", "balsa").put(Figures.SCORE, 1, 40, "ms/op");
 
-        assertThat(SummaryTables.plain(figures))
+        assertThat(SummaryTables.detailed(figures))
                 .containsSubsequence("library, per second", "Raft commit", "library, time per operation", "Raft read")
                 .containsOnlyOnce("Raft commit")
                 .containsOnlyOnce("Raft read");
     }
 
     @Test
-    void theManualGetsAllNeighborsAndReadmeTheirMedians() throws IOException {
+    void theManualGetsAllNeighbors() throws IOException {
         Figures beside = new Figures();
         Figures.Cell light = beside.cell("put, 125 per second, beside one", "balsa");
         light.put("p50", 1, 2000, "us");
@@ -204,57 +205,36 @@ class ReportTest {
                 cell.put(NeighborsBenchmark.LOST, round, column.equals("etcd") ? round - 1 : 0, "");
             }
         }
-        Path readme =
-                Files.writeString(directory.resolve("README.md"), "<!-- neighbors: begin --><!-- neighbors: end -->");
         Path manual = Files.copy(Path.of("../docs/reference/performance.md"), directory.resolve("performance.md"));
         Path details = Files.writeString(directory.resolve("benchmarks.md"), "# Tables");
         Report neighbors = new Report("neighbors", beside, Map.of());
 
-        neighbors.publish(readme);
         neighbors.publish(manual);
 
         String row = "| beside writers | 60 | 60, **lock lost** in 1 of 2 rounds |";
-        assertThat(readme)
-                .content()
-                .contains(row.replace("writers", "writers (Balsa's worst)"), "| beside one (Balsa's best) | 2 |");
         assertThat(manual).content().contains("| beside one | 2 / 9 |   |", row, "| beside writers | 58 | 58 |");
         assertThat(details).hasContent("# Tables");
         assertThat(neighbors.text(false)).containsPattern("p99 in ms \\| +Balsa \\| +before \\|");
     }
 
-    /** Each of the rows a, b and c has the medians of Balsa, etcd and ZooKeeper. */
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    7 180 5 | 60 228 156 | 55 4120 4930 | c | a
-                    7 180 18 | 29 28 28 | 55 4120 4930 | c | b
-                    7 180 5 | 60 61 9000 | 55 110 110 | c | a
-                    7 - - | 60 - - | 55 - - | a | b
-                    7 9 9 | 60 - - | 55 50 50 | b | c
-                    7 9 5 | - 9 9 | 55 110 110 | c | b
-                    7 9 5 | 8 9 9 | lost 4120 4930 | b | c
-                    """)
-    void readmeHasBalsasBestAndWorstRowAgainstTheFastestOther(String a, String b, String c, String best, String worst) {
-        Figures beside = new Figures();
-        List<String> columns = List.of("balsa", "etcd", "zookeeper");
-        Map.of("a", a, "b", b, "c", c).forEach((row, medians) -> {
-            for (int i = 0; i < columns.size(); i++) {
-                Figures.Cell cell = beside.cell(row, columns.get(i));
-                String median = medians.split(" ", -1)[i];
-                if (median.equals("-")) {
-                    cell.put(Figures.FAILED, 1, 1, "");
-                } else {
-                    cell.put("p50", 1, median.equals("lost") ? 1 : Double.parseDouble(median), "us");
-                    cell.put(NeighborsBenchmark.LOST, 1, median.equals("lost") ? 1 : 0, "");
-                }
-            }
-        });
+    @Test
+    void readmeHasAtMostEightRowsAndEndsWithTheWorst() {
+        figures.rows.clear();
+        for (int load = 1; load <= 10; load++) {
+            figures.cell("free lock, " + load, "balsa").put(Figures.SCORE, 1, 900, "ops/s");
+            figures.cell("free lock, " + load, "redis").put(Figures.SCORE, 1, 450, "ops/s");
+        }
+        for (int score : List.of(300, 100, 200)) {
+            figures.cell("rare " + score, "balsa").put(Figures.SCORE, 1, score, "ops/s");
+            figures.cell("rare " + score, "consul").put(Figures.SCORE, 1, 400, "ops/s");
+        }
+        assertThat(ReadmeTable.markdown(figures).strip().lines().skip(2))
+                .hasSize(8)
+                .startsWith("| free lock, 1 | 900 | Redis: 450 | 2× faster |")
+                .endsWith("| rare 100 (Balsa's worst) | 100 | Consul: 400 | 4× slower |");
 
-        assertThat(NeighborTables.plain(beside, Map.of()).lines().filter(line -> line.matches("\\| [abc] .*")))
-                .map(line -> line.split(" \\|", -1)[0])
-                .containsExactly("| " + best + " (Balsa's best)", "| " + worst + " (Balsa's worst)");
+        figures.cell("broken", "balsa").put(Figures.FAILED, 1, 1, "");
+        assertThat(ReadmeTable.markdown(figures)).contains("| broken (Balsa's worst) | failed |");
     }
 
     @ParameterizedTest
@@ -271,29 +251,30 @@ class ReportTest {
         Figures beside = new Figures();
         beside.cell("put, 125 per second, without neighbors", "etcd").put("p50", 1, 2000, "us");
 
-        assertThat(NeighborTables.plain(beside, Map.of("etcd", fact)))
+        assertThat(NeighborTables.detailed(beside, Map.of("etcd", fact), false))
                 .contains("in ms | " + heading + " |")
                 .containsOnlyOnce("without neighbors");
     }
 
     @Test
     void onlyTheDetailedSummaryHasOtherSetups() {
-        String plain = SummaryTables.plain(figures);
+        String plain = ReadmeTable.markdown(figures);
         figures.cell(ROW, "floor").put(Figures.SCORE, 1, 4000, "ops/s");
         figures.cell("Raft core commit", "balsa").put(Figures.SCORE, 1, 7, "ops/s");
 
-        assertThat(SummaryTables.plain(figures)).isEqualTo(plain);
+        assertThat(ReadmeTable.markdown(figures)).isEqualTo(plain);
         assertThat(SummaryTables.detailed(figures))
                 .contains("| floor | 4,000 | 4× faster |", "| Raft core commit | Balsa | 7 |");
     }
 
     @Test
     void blockingCommitsGetAVerdict() {
+        figures.rows.clear();
         String row = "Raft commit, 256 blocking callers on virtual threads";
         figures.cell(row, "balsa").put(Figures.SCORE, 1, 900, "ops/s");
         figures.cell(row, "jgroups-raft").put(Figures.SCORE, 1, 450, "ops/s");
 
-        assertThat(SummaryTables.plain(figures)).contains("| " + row + " | 900 | 450 | 2× faster |");
+        assertThat(ReadmeTable.markdown(figures)).contains("| " + row + " (Balsa's worst) | 900 | jgroups-raft: 450 | 2× faster |");
     }
 
     @Test
@@ -303,7 +284,7 @@ class ReportTest {
         figures.cell(row, "sofa-jraft").put(Figures.SCORE, 1, 9, "ops/s");
         figures.cell(row, "locked map").put(Figures.SCORE, 1, 450, "ops/s");
 
-        assertThat(SummaryTables.plain(figures)).doesNotContain(row);
+        assertThat(ReadmeTable.markdown(figures)).doesNotContain(row);
         assertThat(SummaryTables.detailed(figures).lines())
                 .containsSequence(
                         "| " + row + " | Balsa | 900 |   |",
@@ -329,7 +310,7 @@ class ReportTest {
         new Report("comparison", figures, Map.of("Run", run, "Machine", "a laptop.")).publish(readme);
 
         assertThat(Files.readString(readme))
-                .contains("| not installed | 2× slower |", "\n`./balsa bench --measure 9` on a laptop.\n")
+                .contains("| Redis: 2,000 | 2× slower |", "\n`./balsa bench --measure 9` on a laptop.\n")
                 .doesNotContain("7,780");
     }
 
@@ -365,7 +346,7 @@ class ReportTest {
         }
 
         assertThat(Files.readString(readme))
-                .containsOnlyOnce("| 1,000 | 2,000 | failed | not installed | 2× slower |")
+                .containsOnlyOnce("| 1,000 | Redis: 2,000 | 2× slower |")
                 .contains("A busy one.")
                 .doesNotContain("Rounds: 9.", "±", "†", "‡");
         assertThat(Files.readString(manual))

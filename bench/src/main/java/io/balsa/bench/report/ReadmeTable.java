@@ -66,7 +66,9 @@ final class ReadmeTable {
         return List.of(
                 title,
                 row.balsa().rounds(Figures.SCORE).isEmpty() ? Figures.FAILED : SummaryTables.number(row.balsa()),
-                other.map(column -> Tables.title(column) + ": " + SummaryTables.number(row.cells().get(column))).orElse(""),
+                other.map(column -> Tables.title(column) + ": "
+                                + SummaryTables.number(row.cells().get(column)))
+                        .orElse(""),
                 other.map(column -> verdict(row.leadOver(column))).orElse(""));
     }
 

@@ -49,7 +49,8 @@ class NeighborsPagesTest {
                 trial.describe(facts);
             }
         }
-        Path page = Files.writeString(directory.resolve("performance.md"), "<!-- neighbors: begin --><!-- neighbors: end -->");
+        Path page = Files.writeString(
+                directory.resolve("performance.md"), "<!-- neighbors: begin --><!-- neighbors: end -->");
         new Report("neighbors", figures, facts).publish(page);
         return Files.readString(page);
     }

@@ -274,7 +274,8 @@ class ReportTest {
         figures.cell(row, "balsa").put(Figures.SCORE, 1, 900, "ops/s");
         figures.cell(row, "jgroups-raft").put(Figures.SCORE, 1, 450, "ops/s");
 
-        assertThat(ReadmeTable.markdown(figures)).contains("| " + row + " (Balsa's worst) | 900 | jgroups-raft: 450 | 2× faster |");
+        assertThat(ReadmeTable.markdown(figures))
+                .contains("| " + row + " (Balsa's worst) | 900 | jgroups-raft: 450 | 2× faster |");
     }
 
     @Test

@@ -4,10 +4,10 @@ import io.balsa.raft.internal.client.Redelivery;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -54,7 +54,7 @@ final class ChangedNamesListener implements Consumer<Set<String>> {
     @Override
     public void accept(Set<String> names) {
         List<String> failedBefore = names.stream().filter(failed::contains).toList();
-        SortedSet<String> others = new TreeSet<>(names);
+        NavigableSet<String> others = new TreeSet<>(names);
         failedBefore.forEach(others::remove);
         if (!others.isEmpty()) {
             deliverTogether(others);
@@ -64,7 +64,7 @@ final class ChangedNamesListener implements Consumer<Set<String>> {
         }
     }
 
-    private void deliverTogether(SortedSet<String> names) {
+    private void deliverTogether(NavigableSet<String> names) {
         Optional<Throwable> failure = deliver(Collections.unmodifiableSet(names));
         failure.ifPresent(redelivery::failed);
         if (failure.isPresent() && names.size() > 1) {

@@ -110,8 +110,8 @@ final class LeaderWatch {
         }
         String next = others.get(silentTicks % others.size());
         // With many clients, repeated questions would slow down the servers during their election.
-        boolean willReport =
-                unanswered.contains(next) || dispatcher.leaderNews().isSubscribedAt(next);
+        boolean willReport = endpoints.hasStandbyAt(next)
+                && (unanswered.contains(next) || dispatcher.leaderNews().isSubscribedAt(next));
         if (!willReport || silentTicks >= EAGER_TICKS) {
             askForSuccessor(silent, next);
         }

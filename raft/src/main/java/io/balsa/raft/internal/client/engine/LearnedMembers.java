@@ -107,6 +107,11 @@ final class LearnedMembers {
         return advertised.containsValue(address) || advertised.containsValue(reached.get(address));
     }
 
+    /** Whether an address is configured, and was not probed yet. */
+    boolean isUnprobed(String address) {
+        return configured.contains(address) && !reached.containsKey(address) && !unreachable.contains(address);
+    }
+
     /** Whether an address is configured or advertised. */
     boolean keeps(String address) {
         return configured.contains(address) || advertised.containsValue(address);

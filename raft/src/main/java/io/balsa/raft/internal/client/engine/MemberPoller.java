@@ -337,6 +337,9 @@ public final class MemberPoller {
     // ---- probes ----------------------------------------------------------------------------------------------------
 
     private void probe() {
+        if (standby != null && probeOverStandbys()) {
+            return;
+        }
         if (probeRounds > 0 && dispatcher.nanoTime() - nextProbeNanos < 0) {
             return;
         }
@@ -346,6 +349,27 @@ public final class MemberPoller {
                 probe(address);
             }
         }
+    }
+
+    /**
+     * Finds out which members the configured addresses lead to, without a handshake. Only the other members then need a
+     * probe. Returns whether any response is awaited.
+     */
+    private boolean probeOverStandbys() {
+        List<String> addresses = members.unconfirmed().stream()
+                .filter(address -> members.isUnprobed(address) && standby.isOpenOrOpening(address))
+                .toList();
+        for (String address : addresses) {
+            if (probing.add(address)) {
+                whileOpen(
+                        Futures.begin(() -> endpoints.service(address).submit(new ClientRequest.Status())),
+                        response -> {
+                            probed(address, memberIn(response));
+                            probe();
+                        });
+            }
+        }
+        return !addresses.isEmpty();
     }
 
     private void probe(String address) {
@@ -375,13 +399,14 @@ public final class MemberPoller {
             loop.when(response, (any, failure) -> Endpoints.close(service));
             return response;
         });
-        whileOpen(
-                sent,
-                response -> probed(
-                        address,
-                        response instanceof ClientResponse.Status there && members.isOfThisCluster(there.status())
-                                ? there.status().id()
-                                : null));
+        whileOpen(sent, response -> probed(address, memberIn(response)));
+    }
+
+    /** The node of this cluster whose status this is; null if it is none. */
+    private NodeId memberIn(ClientResponse response) {
+        return response instanceof ClientResponse.Status there && members.isOfThisCluster(there.status())
+                ? there.status().id()
+                : null;
     }
 
     private void probed(String address, NodeId node) {

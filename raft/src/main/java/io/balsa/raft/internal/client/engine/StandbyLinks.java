@@ -110,6 +110,12 @@ final class StandbyLinks {
         });
     }
 
+    /** Whether a request to a server would cost no further handshake. */
+    boolean isOpenOrOpening(String address) {
+        Link link = links.get(address);
+        return link != null && link.scheduled == null;
+    }
+
     /** Forgets all links, until the next {@link #update}. */
     void reset() {
         links.values().forEach(link -> link.cancelDial.run());

@@ -52,6 +52,7 @@ class MemberPollerTest implements MemberPoller.Servers {
     private boolean keepsStandbys;
     private int clients = 1;
     private List<String> shared = List.of();
+    private List<String> greeted = List.of();
     private RaftClient client;
 
     @AfterEach
@@ -88,7 +89,7 @@ class MemberPollerTest implements MemberPoller.Servers {
 
     @Override
     public Optional<MemberPoller.Standby> standby() {
-        return keepsStandbys ? Optional.of(new MemberPoller.Standby(_ -> false, _ -> {})) : Optional.empty();
+        return keepsStandbys ? Optional.of(new MemberPoller.Standby(greeted::contains, _ -> {})) : Optional.empty();
     }
 
     private void connect(String... addresses) {
@@ -170,6 +171,22 @@ class MemberPollerTest implements MemberPoller.Servers {
         calls = address -> DOWN;
         client.giveUp(read(ReadConsistency.LOCAL), "one round is enough");
         return called;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionProbesOnlyTheMembersToWhichItsNamesDoNotLead(boolean knowsAll) {
+        keepsStandbys = true;
+        run("a", "b", "c");
+        List.of("a", "b", "c").forEach(node -> statuses.put("alias of " + node, statuses.get(node)));
+        greeted = knowsAll ? List.of("alias of a", "alias of b", "alias of c") : List.of("alias of a", "alias of b");
+        connect(greeted.toArray(String[]::new));
+        assertThat(read(ReadConsistency.LINEARIZABLE)).isCompleted();
+
+        assertThat(connected()).containsAll(greeted).hasSize(3);
+        assertThat(probed).doesNotContain("a", "b");
+        assertThat(connections).hasSize(3);
+        assertThat(probed.isEmpty()).isEqualTo(knowsAll);
     }
 
     @Test

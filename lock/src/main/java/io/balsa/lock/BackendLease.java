@@ -35,6 +35,12 @@ final class BackendLease implements LockLease {
     /** Automatic renewal starts after this part of the wanted TTL. */
     private static final int RENEW_DIVISOR = 3;
 
+    /**
+     * A renewal comes this part of the TTL early. It then renews a session with the same TTL before its keep-alive is
+     * due, which halves the commands of a client that holds a lock.
+     */
+    private static final int LEAD_DIVISOR = 50;
+
     /** After a failed renewal, the next one follows after this part of the wanted TTL. */
     private static final int AGAIN_DIVISOR = 12;
 
@@ -444,7 +450,7 @@ final class BackendLease implements LockLease {
         if (autoRenew) {
             // If the holding lasts longer than the wanted TTL, renewal starts later: when it would extend the holding.
             long wanted = wantedTtl.toNanos();
-            long renewNanos = holding.ttl().toNanos() - wanted + wanted / RENEW_DIVISOR;
+            long renewNanos = holding.ttl().toNanos() - wanted + wanted / RENEW_DIVISOR - wanted / LEAD_DIVISOR;
             setTimer(renewNanos - timer.nanosSince(holding.sentNanos()));
         } else {
             setTimer(NEVER);

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
  * seen.
  *
  * <p>The TTL counts on the monotonic clock, from before the last successful request was sent, less 1% for drift. Automatic
- * renewal runs every third of the TTL, and retries after a twelfth. It continues, with a warning, if the application drops its
- * reference to the lease.
+ * renewal runs about every third of the TTL, and retries after a twelfth. It continues, with a warning, if the
+ * application drops its reference to the lease.
  *
  * <p>Time in which the machine is suspended counts too. Linux reports it in {@code /proc/uptime}, often in whole seconds, so a
  * lease may then expire up to 3 s early. Elsewhere, or if that file is unreadable, a forward jump of the wall clock counts as a

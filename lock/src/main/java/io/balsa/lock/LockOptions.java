@@ -3,7 +3,8 @@ package io.balsa.lock;
 /**
  * How leases behave. Immutable.
  *
- * @param autoRenew whether a lease is renewed automatically after each third of its TTL, until it is released or lost
+ * @param autoRenew whether a lease is renewed automatically about every third of its TTL, until it is released or
+ *     lost
  */
 public record LockOptions(boolean autoRenew) {
     private static final LockOptions DEFAULTS = new LockOptions(false);

@@ -56,12 +56,12 @@ class NativeLeaseTest {
             a renewal counts when sent    | acquire, pass 5000, renew 10000, pass 1000, grant, renewed, left 8900, pass 8899, valid, pass 1, lost 1
             ... also after a suspension   | acquire, renew 600000, grant, suspend 540000, renew 300000, grant, renewed, left 297000
             an unsent one, session lost   | acquire, renew 10000, session 0, fail, not renewed, lost 1
-            renews itself after a third   | acquire renewing, pass 3333, quiet, pass 1, asks 10000, grant, pass 3334, asks 10000, grant, valid, lost 0
+            renews just before a third    | acquire renewing, pass 3133, quiet, pass 1, asks 10000, grant, pass 3134, asks 10000, grant, valid, lost 0
             ... at once after suspensions | acquire renewing, suspend 4000, pass 0, asks 10000, grant, left 9900, pass 9899, lost 0
-            a shorter TTL counts later    | acquire renewing, renew 3000, grant, left 9900, pass 7999, quiet, pass 1, asks 3000, grant, pass 999, quiet, pass 1, asks 3000, grant, pending 1
+            a shorter TTL counts later    | acquire renewing, renew 3000, grant, left 9900, pass 7939, quiet, pass 1, asks 3000, grant, pass 939, quiet, pass 1, asks 3000, grant, pending 1
             a renewal without a response  | acquire renewing, pass 3334, asks 10000, pass 6565, lost 0, pass 1, lost 1, pending 0
             no renewal after its expiry   | acquire renewing, suspend 9900, pass 0, lost 1, quiet, pending 0
-            a longer TTL counts at once   | acquire renewing, renew 30000, grant, pass 9999, quiet, pass 1, asks 30000
+            a longer TTL counts at once   | acquire renewing, renew 30000, grant, pass 9399, quiet, pass 1, asks 30000
             the cluster says it is lost   | acquire renewing, pass 3334, refuse, invalid, lost 1, pending 0
             a release is no loss          | acquire renewing, pass 3334, release, grant, invalid, lose session, pass 60000, quiet, lost 0
             """)
@@ -152,8 +152,8 @@ class NativeLeaseTest {
                     renewal -> renewal.answer().completeExceptionally(new NotAppliedException("no leader")));
         }
         assertThat(session.renewals)
-                .as("from 3.3 s on, each 833 ms, up to 9.9 s")
-                .hasSize(8);
+                .as("from 3.1 s on, each 833 ms, up to 9.9 s")
+                .hasSize(9);
         assertThat(lease.isValid()).isFalse();
         assertThat(lost).containsExactly(lease.id());
         assertThat(time.pending()).isZero();

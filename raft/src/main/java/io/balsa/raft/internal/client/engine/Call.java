@@ -373,7 +373,7 @@ public abstract class Call<T> extends ChargedCall {
 
     private void send(int current, String address, RaftService service, ClientRequest request) {
         LeaderRoute route = dispatcher.route();
-        boolean isForwarded = route.forwards(request);
+        boolean isForwarded = route.forwards(this, request);
         if (request instanceof ClientRequest.Propose command && !isForwarded) {
             takeBack = dispatcher.runTo(address, service).add(this, current, command);
             if (address.equals(dispatcher.leaderAddress().orElse(null))) {
@@ -540,7 +540,10 @@ public abstract class Call<T> extends ChargedCall {
             return;
         }
         if (hint.isPresent() && endpoints.areAllRemote()) {
-            if (failures.mayForward(from, hint.get(), dispatcher.isOfGroup())) {
+            if (!isUpkeep() && dispatcher.route().hasProbablyStopped(hint.get())) {
+                attemptNext();
+                return;
+            } else if (failures.mayForward(from, hint.get(), dispatcher.isOfGroup())) {
                 dispatcher.route().follow(from, hint.get(), this);
                 return;
             } else if (hint.get().canForward()) {

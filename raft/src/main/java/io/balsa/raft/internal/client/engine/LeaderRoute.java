@@ -34,6 +34,9 @@ final class LeaderRoute {
     /** Commands wait this long at most for a probe, or for the forwarded commands before them. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** With the default timeouts, the followers of a stopped leader have elected another one by then. */
+    private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+
     private static final Backoff PROBES = Backoff.ofMillis(1_000, 10_000);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -58,6 +61,14 @@ final class LeaderRoute {
 
     /** The last hint that was probed; null before the first. */
     private LeaderHint probed;
+
+    /** The last hint whose address has led to a follower, as that of a load balancer may; null if none has. */
+    private LeaderHint misleading;
+
+    /** The server whose connection closed last; null if none has. */
+    private String closed;
+
+    private long closedNanos;
 
     /** @param isDrain whether it waits for forwarded commands; otherwise it waits for a probe of the address */
     private record Change(String address, boolean isDrain) {}
@@ -93,18 +104,23 @@ final class LeaderRoute {
         if (defers(call)) {
             return;
         }
+        if (hint.clientAddress().equals(from)) {
+            misleading = hint;
+        }
+        if (!call.isUpkeep() && isLoggedInAt(hint)) {
+            // A probe would be late at a busy leader, and forwarding would then cost that a handshake per client.
+            // Upkeep is forwarded without one, and must not wait long at a connection that has died unnoticed.
+            isForwarding = false;
+            hasForwarded = false;
+            endpoints.leader(hint.clientAddress());
+            call.attemptLeader();
+            return;
+        }
         boolean isRecent = hint.equals(probed) && dispatcher.nanoTime() - nextProbeNanos < 0;
         if (isForwarding || isRecent) {
             // To probe it again would only delay the call again.
             isForwarding |= endpoints.leader().isEmpty();
             endpoints.perhapsLeader(from);
-            call.attemptLeader();
-            return;
-        }
-        if (!call.isUpkeep() && !hint.clientAddress().equals(from) && endpoints.hasStandbyAt(hint.clientAddress())) {
-            // A probe would be late at a busy leader, and forwarding would then cost that a handshake per client.
-            // Upkeep is forwarded without one, and must not wait long at a connection that has died unnoticed.
-            endpoints.leader(hint.clientAddress());
             call.attemptLeader();
             return;
         }
@@ -122,6 +138,10 @@ final class LeaderRoute {
                 goDirect(hint.clientAddress());
             }
         });
+    }
+
+    private boolean isLoggedInAt(LeaderHint hint) {
+        return !hint.equals(misleading) && endpoints.hasStandbyAt(hint.clientAddress());
     }
 
     /** Finds out whether the leader of a hint responds at an address. */
@@ -145,8 +165,25 @@ final class LeaderRoute {
     }
 
     /** Whether a request is to be forwarded: if that is the route, and if only the leader can serve it. */
-    boolean forwards(ClientRequest request) {
-        return isForwarding && request.isChange() && ClientRequest.Forward.allows(request);
+    boolean forwards(Call<?> call, ClientRequest request) {
+        return isForwarding
+                && request.isChange()
+                && ClientRequest.Forward.allows(request)
+                && (call.isUpkeep() || !(isLoggedInAt(probed) || hasProbablyStopped(probed)));
+    }
+
+    /** Notes that the client's connection to a server has closed, while others are open. */
+    void noteClosed(String address) {
+        closed = address;
+        closedNanos = dispatcher.nanoTime();
+    }
+
+    /**
+     * Whether the connection to this leader has just closed. An ordinary command then waits for the election, after
+     * which a follower would make a handshake to forward it.
+     */
+    boolean hasProbablyStopped(LeaderHint hint) {
+        return hint.clientAddress().equals(closed) && dispatcher.nanoTime() - closedNanos < ELECTION_NANOS;
     }
 
     /** Asks a server to forward a request. {@link #responded} must follow. */

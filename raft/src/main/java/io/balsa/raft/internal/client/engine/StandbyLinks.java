@@ -215,6 +215,7 @@ final class StandbyLinks {
                 if (endpoints.isDisconnectedFrom(address)) {
                     // The server has probably stopped, and the others know who leads.
                     endpoints.notLeader(address);
+                    dispatcher.route().noteClosed(address);
                 }
                 replanDials();
                 dialAfter(usualDelay());

@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a client dials its servers, and when it is cut off. The test controls the links and the time; a leads first. */
 class StandbyLinksTest implements MemberPoller.Servers {
@@ -38,6 +40,7 @@ class StandbyLinksTest implements MemberPoller.Servers {
     private final List<String> offers = new ArrayList<>();
     private final List<Boolean> contacts = new ArrayList<>();
     private final Set<String> silent = new HashSet<>();
+    private final Set<String> refusing = new HashSet<>();
     private final List<String> requests = new ArrayList<>();
     private final Map<String, CompletableFuture<ClientResponse>> news = new HashMap<>();
     private final RaftClient client = new RaftClientBuilder()
@@ -49,10 +52,11 @@ class StandbyLinksTest implements MemberPoller.Servers {
             .build();
 
     private String leader = "a";
+    private Optional<String> advertised = Optional.empty();
     private boolean reportsStatus;
 
     private Optional<LeaderHint> hint() {
-        return Optional.of(new LeaderHint(NodeId.of(leader), leader, 1));
+        return Optional.of(new LeaderHint(NodeId.of(leader), advertised.orElse(leader), 1));
     }
 
     private ClientResponse statusOf(String address) {
@@ -88,6 +92,9 @@ class StandbyLinksTest implements MemberPoller.Servers {
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
             requests.add(address + " " + request.getClass().getSimpleName());
+            if (refusing.contains(address)) {
+                return CompletableFuture.completedFuture(new ClientResponse.Unavailable("connection refused"));
+            }
             if (NextLeader.isRequest(request)) {
                 return news.computeIfAbsent(address, _ -> new CompletableFuture<>());
             }
@@ -221,6 +228,35 @@ class StandbyLinksTest implements MemberPoller.Servers {
         assertThat(propose()).isCompleted();
         timer.advance(60_000);
         assertThat(requests).isNotEmpty().noneMatch(request -> request.startsWith("a "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommandIsForwardedOnlyIfTheLeaderOutlivesItsConnection(boolean hasStopped) {
+        connectToAll();
+        refusing.add("a");
+        close("a");
+        CompletableFuture<?> call = propose();
+        timer.advance(600);
+        assertThat(call).isNotDone();
+
+        leader = hasStopped ? "c" : "a";
+        timer.advance(1_400);
+        assertThat(call).isCompleted();
+        assertThat(requests.stream().anyMatch(request -> request.endsWith("Forward")))
+                .isEqualTo(!hasStopped);
+    }
+
+    @Test
+    void hasAFollowerForwardIfTheLeadersAddressLeadsToOne() {
+        connectToAll();
+        leader = "unreachable";
+        advertised = Optional.of("b");
+        CompletableFuture<?> call = propose();
+        timer.advance(500);
+        assertThat(call).isCompleted();
+        assertThat(propose()).isCompleted();
+        assertThat(requests).filteredOn(request -> request.endsWith("Forward")).hasSize(2);
     }
 
     @Test

@@ -335,7 +335,7 @@ public abstract class Call<T> extends ChargedCall {
         }
     }
 
-    private void attempt(String address) {
+    final void attempt(String address) {
         if (!ended && !isInFlight() && !queuesAt(address)) {
             attemptNow(address);
         }
@@ -541,6 +541,8 @@ public abstract class Call<T> extends ChargedCall {
         }
         if (hint.isPresent() && endpoints.areAllRemote()) {
             if (!isUpkeep() && dispatcher.route().hasProbablyStopped(hint.get())) {
+                // A proxy in front of it could accept the connection, and stay silent.
+                failures.addToRound(hint.get().clientAddress());
                 attemptNext();
                 return;
             } else if (failures.mayForward(from, hint.get(), dispatcher.isOfGroup())) {

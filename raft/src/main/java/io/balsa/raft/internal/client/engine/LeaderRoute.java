@@ -62,6 +62,9 @@ final class LeaderRoute {
     /** The last hint that was probed; null before the first. */
     private LeaderHint probed;
 
+    /** The last hint that was followed; null before the first. */
+    private LeaderHint latest;
+
     /** The last hint whose address has led to a follower, as that of a load balancer may; null if none has. */
     private LeaderHint misleading;
 
@@ -104,20 +107,22 @@ final class LeaderRoute {
         if (defers(call)) {
             return;
         }
+        latest = hint;
         if (hint.clientAddress().equals(from)) {
             misleading = hint;
         }
         if (!call.isUpkeep() && isLoggedInAt(hint)) {
             // A probe would be late at a busy leader, and forwarding would then cost that a handshake per client.
             // Upkeep is forwarded without one, and must not wait long at a connection that has died unnoticed.
-            isForwarding = false;
-            hasForwarded = false;
-            endpoints.leader(hint.clientAddress());
-            call.attemptLeader();
+            if (isForwarding) {
+                endpoints.perhapsLeader(from);
+            } else {
+                endpoints.leader(hint.clientAddress());
+            }
+            call.attempt(hint.clientAddress());
             return;
         }
-        boolean isRecent = hint.equals(probed) && dispatcher.nanoTime() - nextProbeNanos < 0;
-        if (isForwarding || isRecent) {
+        if (isForwarding || wasJustProbed(hint)) {
             // To probe it again would only delay the call again.
             isForwarding |= endpoints.leader().isEmpty();
             endpoints.perhapsLeader(from);
@@ -138,6 +143,10 @@ final class LeaderRoute {
                 goDirect(hint.clientAddress());
             }
         });
+    }
+
+    private boolean wasJustProbed(LeaderHint hint) {
+        return hint.equals(probed) && dispatcher.nanoTime() - nextProbeNanos < 0;
     }
 
     private boolean isLoggedInAt(LeaderHint hint) {
@@ -169,7 +178,7 @@ final class LeaderRoute {
         return isForwarding
                 && request.isChange()
                 && ClientRequest.Forward.allows(request)
-                && (call.isUpkeep() || !(isLoggedInAt(probed) || hasProbablyStopped(probed)));
+                && (call.isUpkeep() || !(isLoggedInAt(latest) || hasJustClosed(latest)));
     }
 
     /** Notes that the client's connection to a server has closed, while others are open. */
@@ -179,10 +188,14 @@ final class LeaderRoute {
     }
 
     /**
-     * Whether the connection to this leader has just closed. An ordinary command then waits for the election, after
-     * which a follower would make a handshake to forward it.
+     * Whether the connection to this leader has just closed, and a probe has not found it. An ordinary command then
+     * waits for the election, after which a follower would make a handshake to forward it.
      */
     boolean hasProbablyStopped(LeaderHint hint) {
+        return hasJustClosed(hint) && change == null && (isForwarding || wasJustProbed(hint)) && !isLoggedInAt(hint);
+    }
+
+    private boolean hasJustClosed(LeaderHint hint) {
         return hint.clientAddress().equals(closed) && dispatcher.nanoTime() - closedNanos < ELECTION_NANOS;
     }
 

@@ -151,6 +151,12 @@ class StandbyLinksTest implements MemberPoller.Servers {
                 new ProposeCall(dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, false));
     }
 
+    private CompletableFuture<?> keepAlive() {
+        Dispatcher dispatcher = Dispatcher.of(client);
+        return dispatcher.submit(
+                new ProposeCall(dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, true));
+    }
+
     private void connectToAll() {
         use();
         open("b");
@@ -260,6 +266,56 @@ class StandbyLinksTest implements MemberPoller.Servers {
     }
 
     @Test
+    void aCommandDoesNotWaitAtTheSilentProxyOfAStoppedLeader() {
+        connectToAll();
+        silent.add("a");
+        close("a");
+        CompletableFuture<?> call = propose();
+        timer.advance(600);
+
+        leader = "c";
+        news.values().forEach(held -> held.complete(new ClientResponse.NotLeader(hint())));
+        assertThat(call).isCompleted();
+    }
+
+    @Test
+    void aCommandGoesAtOnceToALeaderWhoseConnectionWasOnlyReset() {
+        connectToAll();
+        reportsStatus = true;
+        close("a");
+        assertThat(propose()).isCompleted();
+        assertThat(requests).noneMatch(request -> request.endsWith("Forward"));
+    }
+
+    @Test
+    void forwardsAroundTheNextLeaderAfterTheFormerOneIsReachableAgain() {
+        connectToAll();
+        refusing.addAll(List.of("a", "c"));
+        close("a");
+        close("c");
+        timer.advance(2_000);
+        assertThat(propose()).isCompleted();
+
+        leader = "c";
+        refusing.remove("a");
+        open("a");
+        assertThat(propose()).isCompleted();
+    }
+
+    @Test
+    void aWriteLeavesTheKeepAlivesWithTheirForwarder() {
+        connectToAll();
+        leader = "c";
+        silent.add("c");
+        CompletableFuture<?> first = keepAlive();
+        timer.advance(500);
+        assertThat(first).isCompleted();
+
+        assertThat(propose()).isNotDone();
+        assertThat(keepAlive()).isCompleted();
+    }
+
+    @Test
     void followsAHintToAStandbyWithoutAProbeAndWithoutForwarding() {
         connectToAll();
         leader = "c";
@@ -284,9 +340,7 @@ class StandbyLinksTest implements MemberPoller.Servers {
         connectToAll();
         leader = "c";
         silent.add("c");
-        Dispatcher dispatcher = Dispatcher.of(client);
-        CompletableFuture<?> keepAlive = dispatcher.submit(
-                new ProposeCall(dispatcher, new byte[1], Duration.ofHours(1).toNanos(), true, true));
+        CompletableFuture<?> keepAlive = keepAlive();
         timer.advance(500);
         assertThat(keepAlive).isCompleted();
     }

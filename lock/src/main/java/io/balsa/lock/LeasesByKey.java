@@ -28,6 +28,10 @@ final class LeasesByKey {
             this.isBlocking = isBlocking;
         }
 
+        boolean isBlocking() {
+            return isBlocking;
+        }
+
         /** Releases the lease, if there is one, since its caller will not get it. */
         void release() {
             BackendLease granted = lease;

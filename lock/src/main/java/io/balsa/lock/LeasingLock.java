@@ -144,12 +144,20 @@ public final class LeasingLock implements DistributedLock {
             hasWarnedOfSelfWait = true;
             LOG.warn("unless it has handed its lease to another thread, {}", SelfWaits.explanation(key, this, this));
         }
-        return LockFutures.joinOrCancel(begin(key, ttl, wait, true, Function.identity()), "acquire lock '" + key + "'");
+        Origin origin = new Origin(true);
+        try {
+            return LockFutures.joinOrCancel(
+                    begin(key, ttl, wait, origin, Function.identity()), "acquire lock '" + key + "'");
+        } catch (RuntimeException failure) {
+            // A grant that has crossed an interrupt is about to be released. A retry does not wait for itself.
+            origin.detach();
+            throw failure;
+        }
     }
 
     @Override
     public CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait) {
-        return begin(key, ttl, wait, false, Function.identity());
+        return begin(key, ttl, wait, new Origin(false), Function.identity());
     }
 
     @Override
@@ -158,25 +166,29 @@ public final class LeasingLock implements DistributedLock {
                 key,
                 ttl,
                 Duration.ZERO,
-                false,
+                new Origin(false),
                 lease -> lease.orElseThrow(
                         () -> new LockNotAcquiredException(key, Duration.ZERO).withoutWait("acquireAsync")));
     }
 
     @Override
     public CompletableFuture<LockLease> acquireAsync(String key, Duration ttl, Duration wait) {
-        return begin(key, ttl, wait, false, lease -> lease.orElseThrow(() -> new LockNotAcquiredException(key, wait)));
+        return begin(
+                key,
+                ttl,
+                wait,
+                new Origin(false),
+                lease -> lease.orElseThrow(() -> new LockNotAcquiredException(key, wait)));
     }
 
     /**
      * Acquires a lock. If the caller cancels or completes the future, the request is cancelled too, and a lease that it misses is released.
      *
-     * @param isBlocking whether the future has no continuations, so that a thread of the backend may complete it
+     * @param origin if it is a blocking call, the future has no continuations, so the backend may complete it
      * @param form makes the value of the future; what it throws fails the future
      */
     private <T> CompletableFuture<T> begin(
-            String key, Duration ttl, Duration wait, boolean isBlocking, Function<Optional<LockLease>, T> form) {
-        Origin origin = new Origin(isBlocking);
+            String key, Duration ttl, Duration wait, Origin origin, Function<Optional<LockLease>, T> form) {
         check(key, ttl);
         if (wait.isNegative()) {
             throw new IllegalArgumentException(
@@ -187,7 +199,7 @@ public final class LeasingLock implements DistributedLock {
         Optional<StackFrame> place = options.autoRenew() ? callSites.sample(beganNanos) : Optional.empty();
 
         Duration bounded = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
-        CompletableFuture<T> result = isBlocking ? new CompletableFuture<>() : new LeaseFuture<>();
+        CompletableFuture<T> result = origin.isBlocking() ? new CompletableFuture<>() : new LeaseFuture<>();
         request(key, ttl, bounded, beganNanos, origin, place, form, result);
         return result;
     }

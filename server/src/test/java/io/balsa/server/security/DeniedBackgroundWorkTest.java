@@ -101,8 +101,10 @@ class DeniedBackgroundWorkTest {
     void invalidCredentialsAreTheCauseOfEachLoss(String kind) {
         users.setPassword(user, "old secret");
         boolean isToken = kind.equals("token");
-        try (Session session = connect(isToken ? byToken() : Credentials.password(user, "old secret"), TTL)) {
-            renewing(session);
+        // The node denies a password only after it has hashed it again, which takes seconds on a slow machine.
+        Duration ttl = isToken ? TTL : TTL.multipliedBy(3);
+        try (Session session = connect(isToken ? byToken() : Credentials.password(user, "old secret"), ttl)) {
+            NativeLock.on(session, LockOptions.renewing()).acquire(user, ttl, Duration.ZERO);
             if (isToken) {
                 users.removeToken(token.id());
             } else {

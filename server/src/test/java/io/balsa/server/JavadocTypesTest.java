@@ -83,7 +83,8 @@ class JavadocTypesTest {
 
     @Test
     void javadocHasTheTypesThatTheManualNames() throws IOException {
-        Set<String> named = namesIn("README\\.md|docs/(?!internals/).+");
+        // An upgrade step may name a type that has left the API.
+        Set<String> named = namesIn("README\\.md|docs/(?!internals/|operations/upgrading-previews).+");
         Set<String> documented = new HashSet<>();
         Set<String> omitted = new HashSet<>();
         TYPES.stream()

@@ -78,7 +78,7 @@ class ManualTest {
         List<String> releases = find("`([0-9a-f]{7,8})`", page("internals/formats.md"));
         assertThat(releases).isNotEmpty();
         // A measurement names the commit that it ran on, and an upgrade step the release that needs it.
-        assertThat(pages().filter(page -> !page.matches(".*/(performance|benchmarks|upgrading)\\.md")))
+        assertThat(pages().filter(page -> !page.matches(".*/(performance|benchmarks|upgrading.*)\\.md")))
                 .isNotEmpty()
                 .noneMatch(page -> releases.stream().anyMatch(page(page)::contains));
     }

@@ -100,7 +100,10 @@ public final class GroupAssembly<M> {
                         name,
                         directory,
                         LocalReplica.balsaVersion() + " with application version " + description.applicationVersion
-                                + (replica.store().isPresent() ? " on disk" : " in memory"),
+                                + (replica.store().isPresent() ? " on disk" : " in memory")
+                                + replica.layer()
+                                        .map(layer -> " (digest format " + layer.digestVersion() + ")")
+                                        .orElse(""),
                         maxHold(description, replica),
                         description.wayOut()),
                 replica::verifiable);

@@ -13,9 +13,11 @@ import io.balsa.raft.port.ReadConsistency;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -126,6 +128,59 @@ final class CallerReads {
         } finally {
             readers.leave(ticket);
         }
+    }
+
+    /** See {@link RaftNode#runExclusively}. */
+    <R> R runExclusively(long timeoutNanos, Supplier<R> function, Function<String, R> unserved) {
+        rejectDeadlock(readers.isExcludedByCurrentThread() || readers.includesCurrentThread());
+        // The applier claims the function to run it, or the caller to withdraw it.
+        AtomicBoolean isClaimed = new AtomicBoolean();
+        CompletableFuture<Supplier<R>> outcome = new CompletableFuture<>();
+        String reason;
+        try {
+            requireServing();
+            machinery.applier.executeSlowly(() -> {
+                if (isClaimed.compareAndSet(false, true)) {
+                    outcome.complete(outcomeOf(function));
+                }
+            });
+            awaitServed(outcome, timeoutNanos);
+            return outcome.join().get();
+        } catch (Unserved e) {
+            reason = e.getMessage();
+        }
+        return isClaimed.compareAndSet(false, true)
+                ? unserved.apply(reason)
+                : outcome.join().get();
+    }
+
+    /** Runs a function now. The result returns or throws what the function did. */
+    private static <R> Supplier<R> outcomeOf(Supplier<R> function) {
+        try {
+            R result = function.get();
+            return () -> result;
+        } catch (RuntimeException | Error failure) {
+            return () -> {
+                throw failure;
+            };
+        }
+    }
+
+    private void awaitServed(CompletableFuture<?> outcome, long timeoutNanos) throws Unserved {
+        long deadlineNanos = SystemClock.INSTANCE.nanoTime() + timeoutNanos;
+        while (deadlineNanos - SystemClock.INSTANCE.nanoTime() > 0) {
+            try {
+                outcome.get(MAX_BACKOFF_NANOS, TimeUnit.NANOSECONDS);
+                return;
+            } catch (TimeoutException | ExecutionException _) {
+                // Nothing signals that the node has stopped.
+                requireServing();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new Unserved("the calling thread was interrupted");
+            }
+        }
+        throw new Unserved("it timed out behind a command, a snapshot or another read; see health()");
     }
 
     /** Waits until the node could serve such a read, and returns the rest of the timeout. */

@@ -200,6 +200,14 @@ public final class RaftNode implements RaftService, HealthView.Node, AutoCloseab
         return callerReads.read(consistency, minIndex, timeoutNanos, query, unserved);
     }
 
+    /**
+     * Like a local {@link #readShared}, but the function runs between two entries on the state's own thread, beside no
+     * reader. Internal.
+     */
+    public <R> R runExclusively(long timeoutNanos, Supplier<R> function, Function<String, R> unserved) {
+        return callerReads.runExclusively(timeoutNanos, function, unserved);
+    }
+
     /** Whether the calling thread is in a command or a read, so that this node applies nothing until it returns. */
     public boolean isStateHeldByCurrentThread() {
         var readers = machinery.applier.readers();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
 /** Writes, reads and converts the values of one declared type. Immutable once its {@link TypeWalk} has ended. */
@@ -44,6 +45,11 @@ public abstract class Codec {
 
     List<Component> components() {
         return List.of();
+    }
+
+    /** The class of an enum that has constants; empty for any other type. */
+    public Stream<Class<?>> enumType() {
+        return Stream.empty();
     }
 
     /** Brings a value that is not null into another schema. It changes mutable objects in place. */

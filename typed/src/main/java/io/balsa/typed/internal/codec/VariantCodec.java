@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
 /** An enum or a sealed type. A constant is written as its name, and a subtype as an array of its name and value. */
@@ -41,6 +42,13 @@ final class VariantCodec extends Codec {
     @Override
     List<Component> components() {
         return variants.stream().map(Variant::component).toList();
+    }
+
+    @Override
+    public Stream<Class<?>> enumType() {
+        return isEnum
+                ? variants.stream().limit(1).map(it -> ((Enum<?>) it.key()).getDeclaringClass())
+                : Stream.empty();
     }
 
     private Variant variantOf(Object value) {

@@ -164,7 +164,7 @@ final class SchemaAdopter implements AutoCloseable {
     private boolean adopt() {
         AdoptionPlan plan;
         try {
-            plan = member.read(state -> ((TypedState<?>) state).plan());
+            plan = member.runExclusively(state -> ((TypedState<?>) state).plan());
         } catch (NotAppliedException _) {
             return false;
         } catch (RuntimeException failure) {

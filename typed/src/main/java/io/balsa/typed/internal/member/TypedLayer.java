@@ -46,6 +46,11 @@ public final class TypedLayer<S> implements StateLayer {
         return new TypedState<>(build, this::progressed);
     }
 
+    @Override
+    public int digestVersion() {
+        return 2;
+    }
+
     private void progressed(SchemaProgress now) {
         progress = now;
         SchemaAdopter running = adopter;

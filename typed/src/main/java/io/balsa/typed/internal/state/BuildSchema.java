@@ -142,6 +142,11 @@ public final class BuildSchema<S> {
         return offered;
     }
 
+    /** The enums that the state and the arguments of commands can hold. */
+    public Stream<Class<?>> enumTypes() {
+        return codecs(Codec.class).flatMap(Codec::enumType).distinct();
+    }
+
     ClassCodec state() {
         return state;
     }

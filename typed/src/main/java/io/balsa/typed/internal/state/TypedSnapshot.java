@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.raft.internal.group.layer.StateLayerException;
+import io.balsa.raft.internal.group.layer.WrittenSnapshot;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.typed.internal.codec.Cbor;
 import io.balsa.typed.internal.codec.NotInSchemaException;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +28,7 @@ import tools.jackson.core.exc.JacksonIOException;
 final class TypedSnapshot {
     private static final byte[] MAGIC = "balsa-typed".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
+    private static final int HEAP_PER_BYTE = 8;
 
     private TypedSnapshot() {}
 
@@ -48,6 +51,46 @@ final class TypedSnapshot {
                     "it holds " + early.getMessage() + ", which is not in the group's schema; let no command store"
                             + " what is retired, or what the group has not adopted yet",
                     early);
+        }
+    }
+
+    static WrittenSnapshot writeForTrial(
+            BuildSchema<?> build, SchemaProgress progress, Object state, OutputStream output) throws IOException {
+        Tally tally = new Tally(output);
+        write(build, progress, state, tally);
+        long size = tally.size;
+        byte[] hash = tally.getMessageDigest().digest();
+        return new WrittenSnapshot() {
+            @Override
+            public long heapBytes() {
+                return HEAP_PER_BYTE * size;
+            }
+
+            @Override
+            public void readBack(InputStream snapshot) throws IOException {
+                Object copy = build.newState();
+                Tally again = new Tally(OutputStream.nullOutputStream());
+                write(build, read(build, copy, snapshot), copy, again);
+                if (!Arrays.equals(hash, again.getMessageDigest().digest())) {
+                    throw new StateLayerException(
+                            "a restored " + build.stateType().getSimpleName() + " differs from the original", null);
+                }
+            }
+        };
+    }
+
+    /** Counts and hashes the bytes that pass. */
+    private static final class Tally extends DigestOutputStream {
+        long size;
+
+        Tally(OutputStream output) {
+            super(output, GroupSchema.sha256());
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            super.write(bytes, offset, length);
+            size += length;
         }
     }
 

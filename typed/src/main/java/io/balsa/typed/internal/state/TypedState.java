@@ -3,6 +3,7 @@ package io.balsa.typed.internal.state;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.group.layer.LayeredState;
 import io.balsa.raft.internal.group.layer.StateLayerException;
+import io.balsa.raft.internal.group.layer.WrittenSnapshot;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
@@ -232,6 +233,17 @@ public final class TypedState<S> implements LayeredState {
     @Override
     public void readState(DataInput input) throws IOException {
         progress = TypedSnapshot.read(build, value, (InputStream) input);
+    }
+
+    @Override
+    public void restored() {
+        // Only the next entry shows whether the group still counts as it did when it dropped lines.
+        listener.accept(new SchemaProgress(progress.schema(), 0, 0));
+    }
+
+    @Override
+    public WrittenSnapshot writeSnapshot(OutputStream output) throws IOException {
+        return TypedSnapshot.writeForTrial(build, progress, value, output);
     }
 
     @Override

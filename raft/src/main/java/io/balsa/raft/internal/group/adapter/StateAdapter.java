@@ -6,6 +6,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.SharedStoreException;
 import io.balsa.raft.internal.group.adapter.SharedStoreCheck.Written;
+import io.balsa.raft.internal.group.layer.LayeredState;
 import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.port.storage.NewerDataException;
@@ -297,6 +298,9 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
         timeMillis = data.readLong();
         empty.noteRestored(data);
         readState(state, data, watched);
+        if (state instanceof LayeredState layered) {
+            layered.restored();
+        }
         if (advances && mayKeepTime() && !tryAdvanceAgain()) {
             throw new ChangedByAdvance();
         }

@@ -8,7 +8,6 @@ import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemberMessages;
-import io.balsa.raft.port.ReadConsistency;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,12 +96,13 @@ public final class LayerMember {
     }
 
     /**
-     * Reads this member's state on the calling thread.
+     * Runs a function on this member's state, beside no command, read, digest or snapshot cut. So it may change the
+     * state, if it undoes that before it returns or throws. Once it has begun, this waits for its end.
      *
-     * @throws NotAppliedException if the read was not served
+     * @throws NotAppliedException if the function has not begun, and never will
      */
-    public <R> R read(Function<LayeredState, R> query) {
-        return node.readShared(ReadConsistency.LOCAL, 0, READ_TIMEOUT_NANOS, () -> query.apply(state.get()), reason -> {
+    public <R> R runExclusively(Function<LayeredState, R> function) {
+        return node.runExclusively(READ_TIMEOUT_NANOS, () -> function.apply(state.get()), reason -> {
             throw new NotAppliedException(reason);
         });
     }

@@ -15,6 +15,9 @@ public interface StateLayer extends Supplier<ReplicatedState>, FallibleTask, Aut
     @Override
     LayeredState get();
 
+    /** Only members with the same version compare their digests. It grows whenever the digest of a state changes. */
+    int digestVersion();
+
     /** Called once the node runs, and before any command reaches {@link #validate}. */
     void begin(LayerMember member);
 

@@ -54,7 +54,7 @@ public final class Applier implements Task {
 
     private record Restore(ReceivedSnapshot snapshot) implements Work {}
 
-    private record Validate(Runnable action) implements Work {}
+    private record RunSlowly(Part part, Runnable action) implements Work {}
 
     private record TakeSnapshot() implements Work {}
 
@@ -105,7 +105,7 @@ public final class Applier implements Task {
     private final StateReads reads;
     private final Activities activities;
 
-    /** How many snapshots in the queue wait to be restored. */
+    /** How many snapshots in the queue wait to be restored, and how many slow actions to run. */
     private final AtomicInteger restoring = new AtomicInteger();
     /** How many batches of reads are in the queue. */
     private final AtomicInteger serving = new AtomicInteger();
@@ -206,7 +206,13 @@ public final class Applier implements Task {
     /** Lets a store try a received checkpoint, or a state its own snapshot, which may take long. From any thread. */
     public void validate(Runnable action) {
         restoring.incrementAndGet();
-        submit(new Validate(action));
+        submit(new RunSlowly(Part.RESTORE, action));
+    }
+
+    /** Like {@link #execute}, for an action that may take long. Health counts it as a read. */
+    public void executeSlowly(Runnable action) {
+        restoring.incrementAndGet();
+        submit(new RunSlowly(Part.READ, action));
     }
 
     /** Takes a snapshot of the present state, unless one is being written or the last attempt failed a moment ago. From any thread. */
@@ -469,8 +475,8 @@ public final class Applier implements Task {
                     restoring.decrementAndGet();
                     applied = true;
                 }
-                case Validate validate -> {
-                    activities.run(Part.RESTORE, true, validate.action());
+                case RunSlowly slow -> {
+                    activities.run(slow.part(), true, slow.action());
                     restoring.decrementAndGet();
                 }
                 case Run run -> run.action().run();

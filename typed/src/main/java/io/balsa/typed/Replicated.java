@@ -32,7 +32,7 @@ public final class Replicated<S> implements AutoCloseable {
 
     /** Applies a command with the request timeout; see {@link #call(Command, Duration)}. */
     public <R> R call(Command<? super S, R> command) {
-        return format.result(command, group.call(format.encode(command)));
+        return format.result(command, group.call(encode(command)));
     }
 
     /**
@@ -46,12 +46,12 @@ public final class Replicated<S> implements AutoCloseable {
      * @throws IllegalArgumentException if it is not in the schema, or one of its values can't be encoded
      */
     public <R> R call(Command<? super S, R> command, Duration timeout) {
-        return format.result(command, group.call(format.encode(command), timeout));
+        return format.result(command, group.call(encode(command), timeout));
     }
 
     /** Proposes a command with the request timeout; see {@link #propose(Command, Duration)}. */
     public <R> CompletableFuture<R> propose(Command<? super S, R> command) {
-        return format.resultOf(command, group.propose(format.encode(command)));
+        return format.resultOf(command, group.propose(encode(command)));
     }
 
     /**
@@ -59,18 +59,22 @@ public final class Replicated<S> implements AutoCloseable {
      * future fails with the same exceptions, except that an {@link IllegalArgumentException} is thrown at once.
      */
     public <R> CompletableFuture<R> propose(Command<? super S, R> command, Duration timeout) {
-        return format.resultOf(command, group.propose(format.encode(command), timeout));
+        return format.resultOf(command, group.propose(encode(command), timeout));
     }
 
     /** Proposes a command that is valid only in one leadership; see {@link RaftGroup#proposeAsLeader(long, byte[])}. */
     public <R> CompletableFuture<R> proposeAsLeader(long fencingToken, Command<? super S, R> command) {
-        return format.resultOf(command, group.proposeAsLeader(fencingToken, format.encode(command)));
+        return format.resultOf(command, group.proposeAsLeader(fencingToken, encode(command)));
     }
 
     /** Like {@link #proposeAsLeader(long, Command)}, with a timeout of its own. */
     public <R> CompletableFuture<R> proposeAsLeader(
             long fencingToken, Command<? super S, R> command, Duration timeout) {
-        return format.resultOf(command, group.proposeAsLeader(fencingToken, format.encode(command), timeout));
+        return format.resultOf(command, group.proposeAsLeader(fencingToken, encode(command), timeout));
+    }
+
+    private byte[] encode(Command<? super S, ?> command) {
+        return format.encode(command, layer.adopted());
     }
 
     /** Reads the latest state; see {@link #read(ReadConsistency, Function)}. */

@@ -1,15 +1,11 @@
 package io.balsa.typed;
 
+import static io.balsa.typed.Snapshots.restored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.typed.internal.state.SchemaAccess;
 import io.balsa.typed.internal.state.TypedState;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,20 +64,8 @@ class ConversionTest {
         UUID id;
     }
 
-    private static <S> TypedState<S> restored(Schema<S> schema, byte[] snapshot) throws IOException {
-        TypedState<S> state = new TypedState<>(SchemaAccess.buildOf(schema), _ -> {});
-        state.readState(new DataInputStream(new ByteArrayInputStream(snapshot)));
-        return state;
-    }
-
-    private static byte[] snapshotOf(TypedState<?> state) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        state.writeState(new DataOutputStream(bytes));
-        return bytes.toByteArray();
-    }
-
     @Test
-    void copiesAgreeAfterTheAdoptionWhateverEachWroteIntoNewMembers() throws IOException {
+    void copiesAgreeAfterTheAdoptionWhateverEachWroteIntoNewMembers() {
         Store old = new Store();
         old.shared = new Cell();
         old.shared.value = 5;
@@ -106,7 +90,7 @@ class ConversionTest {
         byte[] adoption = copies.getFirst().plan().command().orElseThrow();
         copies.forEach(copy -> copy.apply(adoption));
 
-        assertThat(snapshotOf(copies.get(1))).isEqualTo(snapshotOf(copies.get(0)));
+        assertThat(Snapshots.write(copies.get(1))).isEqualTo(Snapshots.write(copies.get(0)));
         assertThat(second.byKey.get(new LongerKey("b", 0))).isSameAs(cell).isSameAs(second.shared);
         assertThat(cell.value).isEqualTo(5);
         assertThat(cell.history).containsExactly("created");
@@ -114,7 +98,7 @@ class ConversionTest {
     }
 
     @Test
-    void aRetiredComponentStaysWhileKeysDifferByIt() throws IOException {
+    void aRetiredComponentStaysWhileKeysDifferByIt() {
         LargerStore store = new LargerStore();
         store.byKey.put(new LongerKey("a", 1), null);
         store.byKey.put(new LongerKey("a", 2), null);
@@ -122,11 +106,11 @@ class ConversionTest {
 
         assertThat(state.plan().command()).isEmpty();
         assertThat(state.plan().obstacle().orElseThrow())
-                .contains("a retired member by which the keys of a Map<Key, Cell> differ");
+                .contains("Store.byKey: it would keep only 1 of its 2 entries, since its keys differ by a retired");
     }
 
     @Test
-    void anAdoptionDropsNothingThatACommandHasStoredSinceItsPlan() throws IOException {
+    void anAdoptionDropsNothingThatACommandHasStoredSinceItsPlan() {
         var schema = Schema.of(BankBuilds.WithRetiredConstant::new);
         var state = restored(schema, Snapshots.write(Schema.of(BankBuilds.Bank::new), new BankBuilds.Bank()));
         byte[] adoption = state.plan().command().orElseThrow();
@@ -134,7 +118,10 @@ class ConversionTest {
         state.value().put("bob", false, 1);
         state.apply(adoption);
 
-        assertThat(Snapshots.read(schema, snapshotOf(state)).users.get("bob").tier())
+        assertThat(Snapshots.read(schema, Snapshots.write(state))
+                        .users
+                        .get("bob")
+                        .tier())
                 .isEqualTo(BankBuilds.RetiringTier.IRON);
     }
 
@@ -160,7 +147,7 @@ class ConversionTest {
     }
 
     @Test
-    void aLongChainOfObjectsIsConvertedAndAddedFieldsKeepSharing() throws IOException {
+    void aLongChainOfObjectsIsConvertedAndAddedFieldsKeepSharing() {
         Chain chain = new Chain();
         for (int i = -20_000; i < 0; i++) {
             chain.blocks.put(i, new Block());
@@ -187,14 +174,14 @@ class ConversionTest {
     }
 
     @Test
-    void aStateGetsTheTimeFromTheAdoptionOnAndThenNeedsIt() throws IOException {
+    void aStateGetsTheTimeFromTheAdoptionOnAndThenNeedsIt() {
         var state = restored(Schema.of(TimedChain::new), Snapshots.write(Schema.of(Chain::new), new Chain()));
         state.advance(1, 1);
         state.apply(state.plan().command().orElseThrow());
         state.advance(2, 2);
 
         assertThat(state.value().calls).isEqualTo(1);
-        assertThatThrownBy(() -> restored(Schema.of(Chain::new), snapshotOf(state)))
+        assertThatThrownBy(() -> restored(Schema.of(Chain::new), Snapshots.write(state)))
                 .hasMessageContaining("lacks 'Chain is timed'");
     }
 
@@ -247,7 +234,7 @@ class ConversionTest {
     }
 
     @Test
-    void aFieldWhoseInitialValueCannotBeCopiedIsNamedBeforeTheLog() throws IOException {
+    void aFieldWhoseInitialValueCannotBeCopiedIsNamedBeforeTheLog() {
         byte[] snapshot = Snapshots.write(Schema.of(Plant::new), new Plant());
 
         assertThatThrownBy(restored(Schema.of(SizedPlant::new), snapshot)::plan)
@@ -257,7 +244,7 @@ class ConversionTest {
     }
 
     @Test
-    void aRetiredFieldTakesNothingFromAFieldThatSharesItsObject() throws IOException {
+    void aRetiredFieldTakesNothingFromAFieldThatSharesItsObject() {
         Plant plant = new Plant();
         plant.old.put("ann", 5L);
         plant.sums = plant.old;
@@ -269,7 +256,7 @@ class ConversionTest {
     }
 
     @Test
-    void anAdoptionOfAnotherBaseHasNoEffect() throws IOException {
+    void anAdoptionOfAnotherBaseHasNoEffect() {
         var schema = Schema.of(BankBuilds.Bank::new);
         var state = new TypedState<>(SchemaAccess.buildOf(schema), _ -> {});
         byte[] first = state.plan().command().orElseThrow();

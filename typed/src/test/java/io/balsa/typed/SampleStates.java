@@ -147,7 +147,7 @@ final class SampleStates {
     }
 
     static class NonFinalComparator implements Scene {
-        TreeMap<String, Long> m = new TreeMap<>(Comparator.reverseOrder());
+        TreeMap<String, Long> m = new TreeMap<>(Comparator.comparing(String::strip));
 
         @Override
         public void fill() {
@@ -166,7 +166,7 @@ final class SampleStates {
 
         @Override
         public void fill() {
-            m.computeIfAbsent("k", _ -> new TreeSet<>(Comparator.reverseOrder()))
+            m.computeIfAbsent("k", _ -> new TreeSet<>(Comparator.comparing(Math::abs)))
                     .addAll(List.of(1L, 2L));
         }
 

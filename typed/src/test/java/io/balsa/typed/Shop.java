@@ -53,10 +53,10 @@ final class Shop implements Timed {
         }
     }
 
-    record Note(List<String> notes, boolean isReadOnly) implements Order<List<String>> {
+    record Note(List<String> notes, boolean isView) implements Order<List<String>> {
         @Override
         public List<String> apply(Shop shop) {
-            shop.notes = isReadOnly ? Collections.unmodifiableList(notes) : notes;
+            shop.notes = isView ? Collections.synchronizedList(notes) : notes;
             return shop.notes;
         }
     }

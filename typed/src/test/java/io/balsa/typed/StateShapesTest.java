@@ -29,7 +29,6 @@ class StateShapesTest {
     private static final Map<String, String> REFUSED_AT_THE_START = Map.ofEntries(
             Map.entry("NonFinalComparator", "NonFinalComparator.m: only the collection of a final field"),
             Map.entry("NoDefaultConstructor", "NoDefaultConstructor.l: Owned must be a record, or a static class"),
-            Map.entry("SubclassInField", "SubclassInField.l: Animal may have unknown subclasses"),
             Map.entry("ObjectValues", "ObjectValues.m: java.lang.Object is not supported"),
             Map.entry("OpenInterface", "OpenInterface.s: Shape may have unknown subclasses"),
             Map.entry("SeededRandom", "SeededRandom.r: java.util.Random is not supported"),
@@ -44,14 +43,14 @@ class StateShapesTest {
     /** What only a value shows. */
     private static final Map<String, String> REFUSED_IN_A_SNAPSHOT = Map.of(
             "NestedComparator", "NestedComparator.m: only the collection of a final field",
-            "NestedAccessOrder", "NestedAccessOrder.l: only the map of a final field",
+            "NestedAccessOrder", "NestedAccessOrder.l: a map in access order",
+            "AccessOrder", "AccessOrder.m: a map in access order",
             "DeepChain", "Node.next: its values are nested more than 500 levels deep",
             "ChangingConstructor", "Salted.s: the constructor changes it again",
             "CheckedThenEmptied", "CheckedThenEmptied.c: the constructor of Cart throws",
             "SharesWithCopyingRecord", "SharesWithCopyingRecord.b: its object is shared with a record",
             "LoweredLimit", "LoweredLimit.cache: a restore would evict its eldest entry",
-            "TiesInHashSet", "TiesInHashSet.s: two of its keys have the same content",
-            "ReadOnlyView", "ReadOnlyView.l: it holds a java.util.Collections$Unmodifiable");
+            "SubclassInField", "SubclassInField.l: it holds a io.balsa.typed.SampleStates$Dog, which is a subclass");
 
     /** The guide leaves these to the application, and the simulator finds them. */
     private static final Set<String> UNDETECTED = Set.of("HashIterated", "EagerTransient");
@@ -103,7 +102,7 @@ class StateShapesTest {
         Scene live = filled(name);
         byte[] snapshot = Snapshots.write(schema, live);
 
-        Scene restored = Snapshots.read(schema, snapshot);
+        Scene restored = Snapshots.copy(schema, live);
 
         assertThat(Arrays.mismatch(Snapshots.write(schema, restored), snapshot)).isEqualTo(-1);
         assertThat(String.valueOf(restored.go())).isEqualTo(String.valueOf(live.go()));

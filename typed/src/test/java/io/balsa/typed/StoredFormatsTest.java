@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The formats of version 1 are permanent. These bytes must stay readable, and writers must keep producing them. */
+/** Formats are permanent. These bytes must stay readable, and a group must write those of the format that it has. */
 @SuppressWarnings("UnusedVariable") // Only snapshots read some fields.
 class StoredFormatsTest {
     private static final String COMMAND =
@@ -39,6 +41,17 @@ class StoredFormatsTest {
                     + "20696e74781a546578742e61743a204f7074696f6e616c3c496e7374616e743e71546578742e746578743a2053747269"
                     + "6e676b636c61737320426f6172646b7265636f726420506f73746b7265636f72642054657874ff009f9f020102ff9f01"
                     + "8264466c6167635245448264546578749f9f820506ff626869ffff9f13616102ff8202420096ff";
+    private static final String SNAPSHOT_2 =
+            "62616c73612d7479706564029f73426f6172642e636f756e74733a20696e745b5d7818426f6172642e6c61746573743a"
+                    + "204c6973743c4d61726b3e7824426f6172642e6d61726b733a204d61703c537472696e672c204c6973743c4d61726b3e"
+                    + "3e77426f6172642e70726963653a20426967446563696d616c68466c61672e524544714d61726b207065726d69747320"
+                    + "466c6167714d61726b207065726d697473205465787474506f73742072657475726e7320426f6f6c65616e70506f7374"
+                    + "2e6b65793a20537472696e6776506f73742e6d61726b733a204c6973743c4d61726b3e70506f73742e756e757365643a"
+                    + "20696e74781a546578742e61743a204f7074696f6e616c3c496e7374616e743e71546578742e746578743a2053747269"
+                    + "6e676b636c61737320426f6172647818666f726d61742032206f6620747970656420737461746573781e6f7264657220"
+                    + "6f6620426f6172642e6d61726b73203d20627920686173686b7265636f726420506f73746b7265636f72642054657874"
+                    + "ff00bfff9f9f020102ff9f018264466c6167635245448264546578749f9f820506ff626869ffff9f13616102ff820242"
+                    + "0096ff";
 
     sealed interface Mark {}
 
@@ -84,8 +97,19 @@ class StoredFormatsTest {
     }
 
     @Test
-    void aSnapshotOpensWhole() {
-        Board board = Snapshots.read(SCHEMA, HexFormat.of().parseHex(SNAPSHOT));
+    void aGroupWritesFormat2OnceItHasAdoptedIt() {
+        TypedState<Board> state = Snapshots.restored(SCHEMA, HexFormat.of().parseHex(SNAPSHOT));
+        assertThat(Snapshots.write(state)).asHexString().isEqualToIgnoringCase(SNAPSHOT);
+
+        state.apply(state.plan().command().orElseThrow());
+
+        assertThat(HexFormat.of().formatHex(Snapshots.write(state))).isEqualTo(SNAPSHOT_2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SNAPSHOT, SNAPSHOT_2})
+    void aSnapshotOpensWhole(String snapshot) {
+        Board board = Snapshots.read(SCHEMA, HexFormat.of().parseHex(snapshot));
 
         assertThat(board.marks.get("a")).isEqualTo(POST.marks()).isSameAs(board.latest);
         assertThat(board.price).hasToString("1.50");
@@ -94,7 +118,7 @@ class StoredFormatsTest {
     @Test
     void aLaterFormatIsRefused() {
         byte[] later = HexFormat.of().parseHex(SNAPSHOT);
-        later["balsa-typed".length()] = 2;
+        later["balsa-typed".length()] = 3;
 
         assertThatThrownBy(() -> Snapshots.read(SCHEMA, later)).hasMessageContaining("needs a later version of Balsa");
     }

@@ -2,6 +2,7 @@ package io.balsa.typed.internal.codec;
 
 import java.lang.reflect.Array;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import tools.jackson.core.JsonToken;
@@ -28,6 +29,33 @@ final class ArrayCodec extends MutableCodec {
     }
 
     @Override
+    long hash(Object value, ContentDigest digest) {
+        if (value instanceof byte[] bytes) {
+            return ContentDigest.ofBytes(bytes);
+        }
+        long hash = 0;
+        for (int i = 0; i < Array.getLength(value); i++) {
+            hash = ContentDigest.mix(hash, digest.of(Array.get(value, i), element));
+        }
+        return hash;
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        boolean isWide = elementType == long.class || elementType == double.class;
+        boolean isNarrow = elementType == byte.class || elementType == boolean.class;
+        return 16 + (isWide ? 8L : isNarrow ? 1L : 4L) * Array.getLength(value);
+    }
+
+    @Override
+    void saveContent(Object value, UndoLog undo) {
+        int length = Array.getLength(value);
+        Object former = Array.newInstance(elementType, length);
+        System.arraycopy(value, 0, former, 0, length);
+        undo.add(() -> System.arraycopy(former, 0, value, 0, length));
+    }
+
+    @Override
     void putContent(Object value, Object initial, ValueWriter out) {
         int length = Array.getLength(value);
         requireLength(initial, length);
@@ -36,7 +64,7 @@ final class ArrayCodec extends MutableCodec {
             return;
         }
         out.to.writeStartArray();
-        if (out.isSnapshot()) {
+        if (out instanceof SnapshotWriter) {
             out.to.writeNumber(length);
         }
         for (int i = 0; i < length; i++) {
@@ -63,7 +91,7 @@ final class ArrayCodec extends MutableCodec {
             return in.end(in.begin(null), target == null ? bytes : target);
         }
         in.at(JsonToken.START_ARRAY);
-        if (!in.isSnapshot()) {
+        if (in instanceof MessageReader) {
             return getElements(target, in);
         }
         Object array = sized(target, in.next(JsonToken.VALUE_NUMBER_INT).getIntValue());
@@ -93,12 +121,12 @@ final class ArrayCodec extends MutableCodec {
 
     @Override
     Object convert(Object value, Conversion conversion) {
-        for (int i = 0; i < Array.getLength(value); i++) {
-            Object converted = conversion.apply(Array.get(value, i), element);
-            if (!conversion.isTrial) {
-                Array.set(value, i, converted);
-            }
+        Object[] array = (Object[]) value;
+        if (conversion.isSurvey()) {
+            Arrays.stream(array).forEach(held -> conversion.apply(held, element));
         }
+        conversion.change(
+                undo -> saveContent(value, undo), () -> Arrays.setAll(array, i -> conversion.apply(array[i], element)));
         return value;
     }
 

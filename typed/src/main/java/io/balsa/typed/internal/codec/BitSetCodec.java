@@ -10,9 +10,29 @@ final class BitSetCodec extends MutableCodec {
     }
 
     @Override
+    long hash(Object value, ContentDigest digest) {
+        return ContentDigest.ofBytes(((BitSet) value).toByteArray());
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        return 48 + ((BitSet) value).length() / Byte.SIZE;
+    }
+
+    @Override
+    void saveContent(Object value, UndoLog undo) {
+        BitSet bits = (BitSet) value;
+        BitSet former = (BitSet) bits.clone();
+        undo.add(() -> {
+            bits.clear();
+            bits.or(former);
+        });
+    }
+
+    @Override
     void putContent(Object value, Object initial, ValueWriter out) {
         if (value.getClass() != BitSet.class) {
-            throw new UnfitValueException("it holds a subclass of BitSet");
+            throw UnfitValueException.ofSubclass(value, name());
         }
         out.to.writeBinary(((BitSet) value).toByteArray());
     }

@@ -20,8 +20,11 @@ public final class Cbor {
     /** How deep values may be nested. Codecs recurse, and this many levels fit a thread's stack many times. */
     public static final int MAX_DEPTH = 500;
 
+    /** A snapshot counts its levels from the nearest object of a class, and defers an object that lies deep. */
+    static final int MAX_TOTAL_DEPTH = 3 * MAX_DEPTH;
+
     /** A level takes two arrays if its type is sealed. Codecs count for themselves, except in what they skip. */
-    private static final int MAX_NESTING = 3 * MAX_DEPTH + 10;
+    private static final int MAX_NESTING = 3 * MAX_TOTAL_DEPTH + 10;
 
     private static final int MAX_NAME_CHARS = 65_535;
 
@@ -52,7 +55,7 @@ public final class Cbor {
         }
     }
 
-    static JsonGenerator generator(OutputStream output) {
+    public static JsonGenerator generator(OutputStream output) {
         return FACTORY.createGenerator(ObjectWriteContext.empty(), output);
     }
 

@@ -1,21 +1,23 @@
 package io.balsa.typed.internal.codec;
 
-import java.util.Arrays;
+import java.io.OutputStream;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * A class whose fields change. It never assigns a final field, but refills the object that the constructor has put
- * there. That keeps comparators, access order and eviction.
+ * there. That keeps comparators and eviction.
  */
 public final class ClassCodec extends MutableCodec {
     private final Class<?> type;
     private final Supplier<?> factory;
-    private final boolean hasOtherConstructors;
+
+    /** Whether the application may make its objects in another way than the factory. */
+    final boolean hasOtherConstructors;
 
     /** What the constructor makes. Nothing changes it. */
     private final Object initial;
@@ -23,10 +25,12 @@ public final class ClassCodec extends MutableCodec {
     /** Set once, after the codec exists, since a class may contain itself. */
     private MemberList members;
 
-    /** The size of a new object in a snapshot. Set at the end of the walk. */
-    private int initialBytes;
+    /** The order in a message, where only the first holder of a shared object may be a final field. */
+    private List<StoredMember> finalFirst;
 
-    /** @param hasOtherConstructors whether the application may make its objects in another way than the factory */
+    /** An estimate for a new object with all that it holds. Set at the end of the walk. */
+    private long initialHeapBytes;
+
     ClassCodec(String name, Class<?> type, Supplier<?> factory, boolean hasOtherConstructors) {
         super(name);
         this.type = type;
@@ -35,28 +39,25 @@ public final class ClassCodec extends MutableCodec {
         this.initial = factory.get();
     }
 
-    @SuppressWarnings("ReferenceEquality") // Sharing is a matter of identity.
+    /** Returns an object as the constructor makes it. */
+    Object create() {
+        return factory.get();
+    }
+
+    /** What the constructor puts into a field. The caller must not change it. */
+    Object initialValueOf(StoredMember member) {
+        return member.in(initial);
+    }
+
     void define(MemberList all) {
         members = all;
-        Object other = factory.get();
-        if (other == initial) {
-            throw new UnfitValueException("the supplier of " + name() + " must return a new object at each call");
-        }
-        for (StoredMember member : all.all()) {
-            if (!member.isFinal()) {
-                continue;
-            }
-            if (!(member.codec() instanceof MutableCodec codec)) {
-                throw new UnfitValueException("a restore can't set a final "
-                                + member.codec().name() + "; remove 'final', make a constant static, or use a record")
-                        .in(member.path());
-            }
-            Object held = member.in(initial);
-            if (held != null && held == member.in(other) && codec.isMutable(held)) {
-                throw new UnfitValueException("all objects of " + name() + " share it; let the constructor create it")
-                        .in(member.path());
-            }
-        }
+        finalFirst = all.all().stream()
+                .sorted(Comparator.comparing(member -> !member.isFinal()))
+                .toList();
+    }
+
+    SchemaLine line() {
+        return members.ownerLine();
     }
 
     @Override
@@ -64,37 +65,79 @@ public final class ClassCodec extends MutableCodec {
         return members.components();
     }
 
-    /** Checks an object as the constructor makes it, which shows the classes behind the interfaces of its fields. */
-    void requireInitialFits() {
-        initialBytes = Cbor.bytes(to -> write(factory.get(), ValueWriter.ofSnapshot(to, _ -> true))).length;
+    @Override
+    List<StoredMember> members() {
+        return members.all();
+    }
+
+    @Override
+    boolean is(Content content) {
+        return switch (content) {
+            case MUTABLE_OBJECTS, OBJECTS_OF_CLASSES -> true;
+            case COMPARED_OBJECTS -> Comparable.class.isAssignableFrom(type) || TypeWalk.hasOwnEquality(type);
+            case OWN_ORDER -> false;
+        };
+    }
+
+    /** Writes some fields as the constructor makes them, which also checks the classes behind their interfaces. */
+    long initialHeapBytes(List<StoredMember> fields) {
+        try (JsonGenerator to = Cbor.generator(OutputStream.nullOutputStream())) {
+            return writeFields(fields, create(), _ -> true, to).heapBytes();
+        }
+    }
+
+    /** Does that for all fields, once the walk has ended. */
+    long measureInitial() {
+        initialHeapBytes = initialHeapBytes(members.layoutIn(_ -> true).order());
+        return initialHeapBytes;
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        return members.heapBytes();
+    }
+
+    @Override
+    long hash(Object value, ContentDigest digest) {
+        requireOwnClass(value);
+        return members.hash(value, digest);
+    }
+
+    private void requireOwnClass(Object value) {
+        if (value.getClass() != type) {
+            throw UnfitValueException.ofSubclass(value, name());
+        }
     }
 
     @Override
     void putContent(Object value, Object ofConstructor, ValueWriter out) {
-        if (value.getClass() != type) {
-            throw new UnfitValueException("it holds a subclass of " + name());
-        }
+        requireOwnClass(value);
         // The owner's constructor may have called another constructor of this class.
         Object made = ofConstructor == null ? initial : ofConstructor;
-        if (out.isSnapshot()) {
-            writeByPosition(out.orderOf(members), value, made, out);
-        } else {
-            out.writeObject(() ->
-                    members.write(out, member -> isOmitted(member, value), member -> write(member, value, made, out)));
+        switch (out) {
+            case SnapshotWriter snapshot -> writeByPosition(snapshot.layoutOf(members), value, made, snapshot);
+            case MessageWriter message -> {
+                if (!message.wroteReference(value, this, ofConstructor != null)) {
+                    MemberList.writeByName(
+                            finalFirst,
+                            message,
+                            member -> member.isRetired() || (!message.listsEmptyFields() && isEmpty(member, value)),
+                            member -> write(member, value, made, out));
+                }
+            }
         }
     }
 
     /** As with a record, an empty value does not count as a use of its field. */
-    private boolean isOmitted(StoredMember member, Object owner) {
+    boolean isEmpty(StoredMember member, Object owner) {
         Codec codec = member.codec();
-        return member.isRetired()
-                || (codec.isAbsent(member.in(owner)) && (!member.isFinal() || codec.isAbsent(member.in(initial))));
+        return codec.isAbsent(member.in(owner)) && (!member.isFinal() || codec.isAbsent(member.in(initial)));
     }
 
-    private void writeByPosition(List<StoredMember> order, Object owner, Object made, ValueWriter out) {
-        Consumer<StoredMember> announce = member -> {
+    private void writeByPosition(MemberList.Layout layout, Object owner, Object made, SnapshotWriter out) {
+        MemberList.Action announce = member -> {
             Object held = member.in(owner);
-            if (held == null || member.in(made) == null || !((MutableCodec) member.codec()).isMutable(held)) {
+            if (held == null || member.in(made) == null || !member.codec().isMutable(held)) {
                 return;
             }
             out.await(held, owner, member, member.in(made));
@@ -102,15 +145,16 @@ public final class ClassCodec extends MutableCodec {
                 CollectionChecks.requireSameSetup(held, member.in(made));
             }
         };
-        for (StoredMember member : order) {
+        for (StoredMember member : layout.order()) {
             if (member.isFinal()) {
                 MemberList.run(announce, member);
             }
         }
-        MemberList.writeByPosition(order, out, member -> write(member, owner, made, out));
+        out.writeObject(layout, member -> write(member, owner, made, out));
     }
 
-    private static void write(StoredMember member, Object owner, Object made, ValueWriter out) {
+    /** @param made an object as its constructor has made it */
+    static void write(StoredMember member, Object owner, Object made, ValueWriter out) {
         if (member.isFinal()) {
             ((MutableCodec) member.codec()).writeFinal(member.in(owner), member.in(made), out);
         } else {
@@ -120,20 +164,29 @@ public final class ClassCodec extends MutableCodec {
 
     @Override
     Object getContent(Object target, ValueReader in) {
-        in.charge(target == null ? initialBytes : 0);
-        Object owner = target == null ? factory.get() : target;
-        if (!in.isSnapshot()) {
-            // What a message omits must not depend on the constructor of the build that reads it.
-            members.all().stream()
-                    .filter(member -> !member.isFinal())
-                    .forEach(member -> member.set(owner, member.codec().absent()));
-        }
+        return switch (in) {
+            case SnapshotReader snapshot ->
+                readFields(snapshot.layoutOf(members).order(), target == null ? create() : target, snapshot);
+            case MessageReader message -> {
+                Object earlier = message.enterObject(this);
+                if (earlier != null) {
+                    yield earlier;
+                }
+                message.charge(target == null ? initialHeapBytes : 0);
+                Object owner = target == null ? create() : target;
+                message.readObject(owner, this, members);
+                yield owner;
+            }
+        };
+    }
+
+    private Object readFields(List<StoredMember> order, Object owner, SnapshotReader in) {
         int id = in.begin(owner);
-        in.readOwner(owner, members, () -> members.read(in, member -> read(member, owner, in)));
+        in.readObject(owner, members, order, member -> read(member, owner, in));
         return in.end(id, owner);
     }
 
-    private static void read(StoredMember member, Object owner, ValueReader in) {
+    static void read(StoredMember member, Object owner, ValueReader in) {
         if (member.isFinal()) {
             ((MutableCodec) member.codec()).readFinal(member.in(owner), in);
         } else {
@@ -141,118 +194,62 @@ public final class ClassCodec extends MutableCodec {
         }
     }
 
-    /** Refills an object with the value that follows the current token. */
-    public void readInto(Object target, ValueReader in) {
-        in.next();
-        readFinal(target, in);
+    /** Writes some fields of a new object, as a snapshot in which their owner has the first ID. */
+    SnapshotWriter writeFields(
+            List<StoredMember> fields, Object fresh, Predicate<SchemaLine> schema, JsonGenerator to) {
+        SnapshotWriter out = new SnapshotWriter(to, schema, fresh, this, null);
+        out.number(fresh, this);
+        writeByPosition(new MemberList.Layout(fields, 0), fresh, initial, out);
+        out.finish();
+        return out;
     }
 
-    /**
-     * What the constructor gives the fields that a schema adds, under the name of this class. Empty if it adds none.
-     */
-    public Map<String, byte[]> initialValues(Predicate<SchemaLine> before, Predicate<SchemaLine> after) {
-        List<StoredMember> added = only(member -> after.test(member.line()) && !before.test(member.line()));
-        if (added.isEmpty()) {
-            return Map.of();
-        }
-        Object fresh = factory.get();
-        added.forEach(member -> MemberList.run(_ -> requireAddable(member, fresh, before), member));
-        return Map.of(name(), bytesOf(added, fresh, after));
-    }
-
-    /** An adoption gives each object a copy of an added field's initial value, which must be possible and exact. */
-    private void requireAddable(StoredMember member, Object fresh, Predicate<SchemaLine> before) {
-        boolean hasShape = member.codec() instanceof ArrayCodec || member.codec() instanceof ClassCodec;
-        if (member.isFinal()
-                && hasShape
-                && hasOtherConstructors
-                && before.test(components().getFirst().line())) {
-            throw new UnfitValueException("another constructor may give it another size; remove 'final'");
-        }
-        Cbor.bytes(to -> {
-            ValueWriter out = ValueWriter.ofSnapshot(to, _ -> true);
-            out.number(fresh, true);
-            writeByPosition(List.of(member), fresh, fresh, out);
-            for (StoredMember kept : only(it -> before.test(it.line()))) {
-                if (out.hasWritten(kept.in(fresh))) {
-                    throw new UnfitValueException("its initial value shares an object with " + kept.path()
-                            + "; let it begin empty, and fill it by a command");
-                }
-            }
-        });
-    }
-
-    private List<StoredMember> only(Predicate<StoredMember> test) {
-        return members.all().stream().filter(test).toList();
-    }
-
-    /** Some fields as a snapshot in which their owner has the first ID. */
-    private byte[] bytesOf(List<StoredMember> fields, Object owner, Predicate<SchemaLine> schema) {
-        return MessageStreams.write(to -> {
-            ValueWriter out = ValueWriter.ofSnapshot(to, schema);
-            out.number(owner, true);
-            writeByPosition(fields, owner, owner, out);
-        });
-    }
-
-    private void assign(List<StoredMember> fields, Object owner, byte[] bytes, Predicate<SchemaLine> schema) {
+    /** Gives an object the values that {@link #writeFields} has written. */
+    void assign(List<StoredMember> fields, Object owner, byte[] bytes, Predicate<SchemaLine> schema) {
         MessageStreams.read(bytes, from -> {
-            ValueReader in = ValueReader.ofSnapshot(from, schema);
-            in.begin(owner);
+            SnapshotReader in = new SnapshotReader(from, schema);
             in.next();
-            in.readOwner(
-                    owner, members, () -> MemberList.readByPosition(fields, in, member -> read(member, owner, in)));
+            readFields(fields, owner, in);
             in.finish();
             return owner;
         });
     }
 
     @Override
+    void saveContent(Object value, UndoLog undo) {
+        members.all().forEach(member -> save(member, value, undo));
+    }
+
+    /** Notes how to take back an assignment or a refill of a field. */
+    static void save(StoredMember member, Object owner, UndoLog undo) {
+        Object held = member.in(owner);
+        if (member.isFinal()) {
+            ((MutableCodec) member.codec()).saveContent(held, undo);
+        } else {
+            undo.add(() -> member.set(owner, held));
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // A converted value is the same object unless it has changed.
     Object convert(Object value, Conversion conversion) {
-        conversion.inPlace(() -> {
+        conversion.resetFields(value, this);
+        conversion.descend(() -> {
             for (StoredMember member : members.all()) {
-                if (conversion.before.test(member.line()) && conversion.after.test(member.line())) {
-                    Object converted = conversion.apply(member.in(value), member.codec());
-                    if (!conversion.isTrial && !member.isFinal()) {
-                        member.set(value, converted);
+                if (conversion.keeps(member.line())) {
+                    Object converted = conversion.applyToMember(member, value);
+                    if (converted != member.in(value) && !member.isFinal()) {
+                        conversion.change(undo -> save(member, value, undo), () -> member.set(value, converted));
                     }
                 }
-            }
-            if (!conversion.isTrial) {
-                reset(value, conversion);
             }
         });
         return value;
     }
 
-    private void reset(Object owner, Conversion conversion) {
-        // The object of a final field stays as it is, since a field that is kept may hold it too.
-        List<StoredMember> dropped = only(member -> conversion.drops(member.line()) && !member.isFinal());
-        if (!dropped.isEmpty()) {
-            assign(dropped, owner, bytesOf(dropped, factory.get(), _ -> true), _ -> true);
-        }
-        List<StoredMember> added = only(member -> conversion.adds(member.line()));
-        if (!added.isEmpty()) {
-            added.stream()
-                    .filter(member -> !conversion.overwritten.contains(member.path()) && wasWritten(member, owner))
-                    .forEach(member -> conversion.overwritten.add(member.path()));
-            assign(added, owner, conversion.initialValues.get(name()), conversion.ofInitialValues);
-        }
-    }
-
-    private boolean wasWritten(StoredMember member, Object owner) {
-        try {
-            return !Arrays.equals(
-                    bytesOf(List.of(member), owner, _ -> true), bytesOf(List.of(member), factory.get(), _ -> true));
-        } catch (UnfitValueException _) {
-            // The initial value fits, as the start has checked.
-            return true;
-        }
-    }
-
     @Override
     Object sample(RandomGenerator random, int depth) {
-        Object owner = factory.get();
+        Object owner = create();
         for (StoredMember member : members.all()) {
             if (!member.isFinal() && !member.isRetired() && depth < MAX_SAMPLE_DEPTH) {
                 member.set(owner, member.codec().sample(random, depth + 1));

@@ -4,13 +4,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
-/** Writes, reads and converts the values of one declared type. Immutable once its {@link TypeWalk} has ended. */
+/**
+ * Writes, reads, hashes and converts the values of one declared type. Thread-safe once its {@link TypeWalk} has ended.
+ */
 public abstract class Codec {
     /**
      * What a type consists of: a member, a constant, a subtype or an element.
@@ -18,12 +22,27 @@ public abstract class Codec {
      * @param line null for an element
      * @param codec null if the line has no type
      */
-    public record Component(SchemaLine line, Codec codec, boolean isRetired) {}
+    public record Component(SchemaLine line, Codec codec, boolean isRetired) {
+        boolean isIn(Predicate<SchemaLine> schema) {
+            return line == null || schema.test(line);
+        }
+    }
+
+    /** What the values of a type may hold at any depth, in this build. */
+    enum Content {
+        MUTABLE_OBJECTS,
+        OBJECTS_OF_CLASSES,
+        /** Objects whose {@code hashCode} or {@code compareTo} is the application's. */
+        COMPARED_OBJECTS,
+        /** A collection whose comparator is the application's, and so may read any field. */
+        OWN_ORDER
+    }
 
     /** Samples end their recursion below this depth, wherever their type allows. */
     static final int MAX_SAMPLE_DEPTH = 4;
 
     private final String name;
+    private final Map<Content, Boolean> contents = new ConcurrentHashMap<>();
 
     Codec(String name) {
         this.name = name;
@@ -40,6 +59,12 @@ public abstract class Codec {
     /** Reads the value that begins at the current token, and stops at its last one. */
     abstract Object get(ValueReader in);
 
+    /** Hashes a value that is not null. It gets the hashes of the values within it from the digest. */
+    abstract long hash(Object value, ContentDigest digest);
+
+    /** Estimates the heap that a value takes, without the values within it. */
+    abstract long heapBytes(Object value);
+
     /** Makes a random value from few possible ones, so that random commands often meet the same keys. */
     abstract Object sample(RandomGenerator random, int depth);
 
@@ -50,6 +75,11 @@ public abstract class Codec {
     /** The class of an enum that has constants; empty for any other type. */
     public Stream<Class<?>> enumType() {
         return Stream.empty();
+    }
+
+    /** The fields of a class, or the components of a record. */
+    List<StoredMember> members() {
+        return List.of();
     }
 
     /** Brings a value that is not null into another schema. It changes mutable objects in place. */
@@ -66,12 +96,41 @@ public abstract class Codec {
         return value == null;
     }
 
-    public final void write(Object value, ValueWriter out) {
+    /** False for a value that is never assigned to or filled, so that it does not matter who else holds it. */
+    boolean isMutable(Object value) {
+        return false;
+    }
+
+    /** False if a value is certainly too small to be worth a lookup; see {@link ContentDigest#LARGE_BYTES}. */
+    boolean mayBeLarge(Object value) {
+        return true;
+    }
+
+    /** Whether the values of this type itself are of a kind. */
+    boolean is(Content content) {
+        return false;
+    }
+
+    /** Whether this type, or one within it, is of a kind. Call it once the walk has ended. */
+    final boolean mayHold(Content content) {
+        Boolean known = contents.get(content);
+        if (known == null) {
+            known = is(content) || reaches(_ -> true, codec -> codec.is(content));
+            contents.put(content, known);
+        }
+        return known;
+    }
+
+    public final boolean mayHoldObjectsOfClasses() {
+        return mayHold(Content.OBJECTS_OF_CLASSES);
+    }
+
+    final void write(Object value, ValueWriter out) {
         if (value == null) {
             out.to.writeNull();
         } else {
-            out.enter();
-            put(value, out);
+            out.enter(value);
+            out.put(value, this);
             out.leave();
         }
     }
@@ -82,7 +141,7 @@ public abstract class Codec {
             return null;
         }
         in.enter();
-        Object value = get(in);
+        Object value = in.get(this);
         in.leave();
         return value;
     }
@@ -109,6 +168,11 @@ public abstract class Codec {
             }
         }
         return found;
+    }
+
+    /** Whether a type within this one passes a test. */
+    final boolean reaches(Predicate<Component> follows, Predicate<Codec> test) {
+        return closureOf(components(), follows).stream().anyMatch(it -> it.codec() != null && test.test(it.codec()));
     }
 
     /** Whether this type, or one within it, has such a line. */

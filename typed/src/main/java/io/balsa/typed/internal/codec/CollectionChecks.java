@@ -3,37 +3,56 @@ package io.balsa.typed.internal.codec;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 
 /** Decides whether a snapshot can bring a collection or map back exactly, and as which kind. */
 final class CollectionChecks {
+    static final String ACCESS_ORDER = "a map in access order changes whenever one member reads it, so the members"
+            + " would evict different entries. For an LRU cache, use the order of insertion, and let commands call"
+            + " putLast for each key that they use";
+
     private CollectionChecks() {}
 
     /** For an object that a restore creates. */
-    static CollectionKind ofCreated(Object value) {
+    static CollectionKind ofCreated(Object value, boolean hasFormat2) {
         CollectionKind kind = CollectionKind.of(value);
-        if (kind == null) {
+        boolean isNatural = JdkComparators.isNatural(value);
+        if (!hasFormat2 && (ReadOnlyView.of(value) != null || (!isNatural && !JdkComparators.isOwn(value)))) {
+            throw new UnfitValueException("a snapshot can hold its read-only view or comparator only once all members"
+                    + " run this version of Balsa; finish the upgrade");
+        }
+        if (kind == null || (!isNatural && isViewOfSortedSet(value, kind))) {
             throw new UnfitValueException("it holds a " + value.getClass().getName()
                     + ", which is a view or an unknown collection; store a copy, such as an ArrayList or a TreeMap");
         }
-        requireNaturalOrder(value);
+        if (JdkComparators.isOwn(value)) {
+            throw lostComparator();
+        }
         if (value instanceof LinkedHashMap<?, ?> map && isInAccessOrder(map)) {
-            throw new UnfitValueException("only the map of a final field can keep its access order");
+            throw new UnfitValueException(ACCESS_ORDER);
         }
         return kind;
     }
 
-    static void requireNaturalOrder(Object value) {
-        if (comparatorOf(value) != null) {
-            throw new UnfitValueException("only the collection of a final field can keep its comparator");
-        }
+    /** A view such as {@code descendingSet()} has the class of its set, but iterates in another way. */
+    private static boolean isViewOfSortedSet(Object value, CollectionKind kind) {
+        return value instanceof SortedSet<?> set
+                && set.spliterator().getClass()
+                        != ((Set<?>) kind.create(null, null)).spliterator().getClass();
+    }
+
+    static UnfitValueException lostComparator() {
+        return new UnfitValueException("only the collection of a final field can keep its comparator");
     }
 
     /** For the object of a final field, which the constructor makes with its comparator or eviction. */
@@ -46,10 +65,14 @@ final class CollectionChecks {
         }
         CollectionKind kind = CollectionKind.ofClass(type);
         if (kind == null || kind.isImmutable()) {
-            throw new UnfitValueException("a restore can't refill a "
-                    + value.getClass().getName() + "; make a constant static, and let a method return a view");
+            throw new UnfitValueException(
+                    "a restore can't refill a " + value.getClass().getName()
+                            + (kind == null
+                                    ? "; keep the data in a usual collection, such as a LinkedHashSet, and let a method"
+                                            + " return any view"
+                                    : "; remove 'final'"));
         }
-        if (value.getClass() != initial.getClass() || classOf(comparatorOf(value)) != classOf(comparatorOf(initial))) {
+        if (value.getClass() != initial.getClass() || classOfOrder(value) != classOfOrder(initial)) {
             throw new UnfitValueException("the constructor without parameters makes another class or order");
         }
         if (value instanceof LinkedHashMap<?, ?> map && !map.isEmpty() && wouldEvict(map.firstEntry(), map)) {
@@ -75,8 +98,8 @@ final class CollectionChecks {
 
     /** For a final field of a class with several constructors, each of which may set its collection up differently. */
     static void requireSameSetup(Object value, Object initial) {
-        boolean isSame =
-                value.getClass() == initial.getClass() && Objects.equals(comparatorOf(value), comparatorOf(initial));
+        boolean isSame = value.getClass() == initial.getClass()
+                && JdkComparators.effectiveOf(value).equals(JdkComparators.effectiveOf(initial));
         if (!TypeWalk.isOfJdk(value.getClass())) {
             isSame &= !hasCapturedVariables(value.getClass());
         } else if (isSame && value instanceof LinkedHashMap<?, ?> map) {
@@ -96,41 +119,74 @@ final class CollectionChecks {
                         && !Modifier.isStatic(field.getModifiers()));
     }
 
-    /** Whether the order of a collection may depend on other fields. */
-    static boolean hasOwnComparator(Object value) {
-        Comparator<?> comparator = comparatorOf(value);
-        return comparator != null
-                && !comparator.equals(String.CASE_INSENSITIVE_ORDER)
-                && !comparator.equals(Collections.reverseOrder());
+    /** Whether the place of an item depends on the content of its key. */
+    static boolean isKeyed(Object collection) {
+        return collection instanceof Map || collection instanceof Set || collection instanceof PriorityQueue;
     }
 
-    /** Null for the natural order, or none. */
-    static Comparator<?> comparatorOf(Object value) {
-        Comparator<?> comparator =
-                switch (value) {
-                    case SortedMap<?, ?> map -> map.comparator();
-                    case SortedSet<?> set -> set.comparator();
-                    case PriorityQueue<?> queue -> queue.comparator();
-                    default -> null;
-                };
-        return Comparator.naturalOrder().equals(comparator) ? null : comparator;
+    /** Whether each key is where a restore would put it. That is not so if a command has changed one in place. */
+    static boolean findsItsKeys(Object collection) {
+        Collection<Object> keys = Items.keysOf(collection);
+        boolean isHeap = collection instanceof PriorityQueue;
+        if (!isHeap && !(collection instanceof SortedSet) && !(collection instanceof SortedMap)) {
+            return !isKeyed(collection)
+                    || (keys.stream().allMatch(keys::contains) && new HashSet<>(keys).size() == keys.size());
+        }
+        Comparator<Object> order = JdkComparators.effectiveOf(collection);
+        Object[] all = keys.toArray();
+        for (int i = 0; i < all.length; i++) {
+            // The arguments are in the order of an insertion, since some comparators never return 0. The first key
+            // meets itself, which shows whether the comparator accepts it.
+            int sign = order.compare(all[i], all[isHeap ? Math.max(0, i - 1) / 2 : Math.max(0, i - 1)]);
+            if (i > 0 && (isHeap ? sign < 0 : sign <= 0)) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private static Class<?> classOf(Object value) {
-        return value == null ? null : value.getClass();
+    static void requireFindsItsKeys(Object collection) {
+        if (!comparingKeys(() -> findsItsKeys(collection))) {
+            throw new UnfitValueException("it no longer finds one of its keys, or has two equal ones. Take a key out"
+                    + " before you change what its hashCode, equals or comparator reads, and add it again afterwards");
+        }
+    }
+
+    /** Runs something that calls the application's {@code hashCode}, {@code equals} or comparator. */
+    static <T> T comparingKeys(Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (UnfitValueException unfit) {
+            throw unfit;
+        } catch (RuntimeException failure) {
+            throw new UnfitValueException("comparing or adding its keys throws " + failure, failure, false);
+        } catch (StackOverflowError _) {
+            throw new UnfitValueException("the hashCode, equals or comparator of its keys follows a cycle");
+        }
+    }
+
+    private static Class<?> classOfOrder(Object collection) {
+        return JdkComparators.effectiveOf(collection).getClass();
     }
 
     /** The JDK has no method for this. A lookup shows it, and is undone, so that a large map needs no copy. */
     @SuppressWarnings({"unchecked", "NonApiType"})
-    private static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
+    static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
         var map = (LinkedHashMap<Object, Object>) (given.size() < 2 ? given.clone() : given);
-        while (map.size() < 2) {
-            map.put(new Object(), null);
+        for (int missing = 2 - map.size(); missing > 0; missing--) {
+            try {
+                map.put(new Object(), null);
+            } catch (RuntimeException _) {
+                // A subclass's removeEldestEntry may reject this entry, which is in the map by then.
+            }
+        }
+        if (map.size() < 2) {
+            return false;
         }
         Map.Entry<Object, Object> first = map.firstEntry();
         Object value = map.get(first.getKey());
         boolean hasMoved = !Objects.equals(map.firstEntry().getKey(), first.getKey());
-        if (hasMoved) {
+        if (hasMoved && given.size() >= 2) {
             map.putFirst(first.getKey(), value);
         }
         return hasMoved;

@@ -5,51 +5,42 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
 /**
  * A collection as an array of its elements, or a map as one of its keys and values in turn. In a snapshot, the array
  * begins with the {@link CollectionKind}, since the declared type does not show it. Hash collections are sorted, so
- * that equal states give equal bytes.
+ * that equal results have equal bytes, and a restore does not depend on the member that wrote its snapshot.
  */
 @SuppressWarnings("unchecked") // The walk has made the codecs of the keys and values from the type arguments.
 final class CollectionCodec extends MutableCodec {
     private static final Set<Class<?>> NATURALLY_SORTED = Set.of(String.class, Long.class, Integer.class, UUID.class);
 
-    /** How many objects deep a sort key may have to look before two keys differ. */
-    private static final int MAX_SORT_OBJECTS = 3;
-
     private static final int MAX_EQUAL_HASHES = 500;
 
-    /** A key with its value, or an element. */
-    private record Item(Object key, Object value) {}
-
-    private record SortedItem<T>(byte[] key, T item) {}
+    private record SortedItem<T>(long key, T item) {}
 
     private final Class<?> declared;
     private final Class<?> keyType;
-    private final Codec keys;
+    final Codec keys;
 
     /** Null for a collection. */
     private final Codec values;
 
     private final CollectionKind ofMessages;
+
+    /** Whether this is the codec of a final field whose comparator is the application's. Set during the walk. */
+    private boolean hasOwnOrder;
 
     CollectionCodec(Class<?> declared, Class<?> keyType, Codec keys, Codec values) {
         super(declared.getSimpleName() + "<" + keys.name() + (values == null ? "" : ", " + values.name()) + ">");
@@ -63,6 +54,11 @@ final class CollectionCodec extends MutableCodec {
                         + " Deque, or as a usual class of the JDK"));
     }
 
+    /** Notes what the constructor puts into the final field of which this is the codec. */
+    void noteInitial(Object collection) {
+        hasOwnOrder = JdkComparators.isOwn(collection);
+    }
+
     @Override
     List<Component> components() {
         return Stream.concat(Stream.of(keys), Stream.ofNullable(values))
@@ -71,25 +67,84 @@ final class CollectionCodec extends MutableCodec {
     }
 
     @Override
+    boolean is(Content content) {
+        return super.is(content) || (content == Content.OWN_ORDER && hasOwnOrder);
+    }
+
+    @Override
     boolean isMutable(Object value) {
         CollectionKind kind = CollectionKind.ofClass(value.getClass());
-        return kind == null || !kind.isImmutable();
+        return kind == null ? ReadOnlyView.of(value) == null : !kind.isImmutable();
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        CollectionKind kind = CollectionKind.ofAncestor(value.getClass());
+        return kind == null ? 32 : kind.heapBytes(Items.sizeOf(value));
+    }
+
+    @Override
+    long hash(Object value, ContentDigest digest) {
+        if (ReadOnlyView.of(value) != null) {
+            return digest.ofWrapped(value, this);
+        }
+        if (digest.checksKeys() && (JdkComparators.isOwn(value) || keys.mayHold(Content.MUTABLE_OBJECTS))) {
+            CollectionChecks.requireFindsItsKeys(value);
+        }
+        CollectionKind kind = CollectionKind.ofAncestor(value.getClass());
+        int step = kind == null || kind.storesOrder() ? 1 : 0;
+        long position = 0;
+        long sum = 0;
+        if (values == null) {
+            for (Object element : (Collection<?>) value) {
+                sum += ContentDigest.mix(position, digest.of(element, keys));
+                position += step;
+            }
+        } else {
+            for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+                long ofKey = ContentDigest.mix(position, digest.of(entry.getKey(), keys));
+                sum += ContentDigest.mix(ofKey, digest.of(entry.getValue(), values));
+                position += step;
+            }
+        }
+        return sum;
     }
 
     @Override
     void putContent(Object value, Object initial, ValueWriter out) {
         out.to.writeStartArray();
-        CollectionKind kind = CollectionKind.ofClass(value.getClass());
-        if (out.isSnapshot()) {
-            kind = initial == null ? CollectionChecks.ofCreated(value) : CollectionChecks.ofRefilled(value, initial);
-            out.to.writeNumber(kind.code);
-            if (kind == CollectionKind.ARRAY_AS_LIST) {
-                out.to.writeNumber(sizeOf(value));
-            }
-        } else if (initial == null && ofMessages.isSorted()) {
-            CollectionChecks.requireNaturalOrder(value);
+        ReadOnlyView view = ReadOnlyView.of(value);
+        if (out instanceof SnapshotWriter snapshot && snapshot.hasFormat2 && view != null && initial == null) {
+            out.to.writeNumber(view.code());
+            write(snapshot.opener.innerOf(value), out);
+        } else {
+            putItems(value, putKind(value, initial, out), out);
         }
-        boolean sorts = kind != null && kind.isHashed() && sizeOf(value) > 1;
+        out.to.writeEndArray();
+    }
+
+    /** Returns the kind, which is null for a view or an unknown class in a message. */
+    private CollectionKind putKind(Object value, Object initial, ValueWriter out) {
+        if (!(out instanceof SnapshotWriter snapshot)) {
+            if (initial == null && ofMessages.isSorted() && !JdkComparators.isNatural(value)) {
+                throw CollectionChecks.lostComparator();
+            }
+            return CollectionKind.ofClass(value.getClass());
+        }
+        CollectionKind kind = initial == null
+                ? CollectionChecks.ofCreated(value, snapshot.hasFormat2)
+                : CollectionChecks.ofRefilled(value, initial);
+        out.to.writeNumber(kind.code);
+        if (kind == CollectionKind.ARRAY_AS_LIST) {
+            out.to.writeNumber(Items.sizeOf(value));
+        } else if (kind.isSorted() && snapshot.hasFormat2) {
+            out.to.writeNumber(JdkComparators.numberOf(value));
+        }
+        return kind;
+    }
+
+    private void putItems(Object value, CollectionKind kind, ValueWriter out) {
+        boolean sorts = kind != null && kind.isHashed() && Items.sizeOf(value) > 1;
         if (values == null) {
             Collection<Object> elements = (Collection<Object>) value;
             for (Object element : sorts ? sorted(elements, it -> it, out) : elements) {
@@ -102,7 +157,6 @@ final class CollectionCodec extends MutableCodec {
                 values.write(entry.getValue(), out);
             }
         }
-        out.to.writeEndArray();
     }
 
     private <T> List<T> sorted(Collection<T> items, Function<T, Object> keyOf, ValueWriter out) {
@@ -112,220 +166,229 @@ final class CollectionCodec extends MutableCodec {
                     keyOf, Comparator.nullsFirst((a, b) -> ((Comparable<Object>) a).compareTo(b))));
             return list;
         }
-        for (int objects = 1; ; objects++) {
-            int limit = objects;
-            List<SortedItem<T>> list = items.stream()
-                    .map(item -> new SortedItem<>(out.sortKeyOf(keyOf.apply(item), keys, limit), item))
-                    .sorted((a, b) -> Arrays.compareUnsigned(a.key(), b.key()))
-                    .toList();
-            boolean hasTie = out.isSnapshot()
-                    && IntStream.range(1, list.size())
-                            .anyMatch(i -> Arrays.equals(
-                                    list.get(i - 1).key(), list.get(i).key()));
-            if (!hasTie || (objects == MAX_SORT_OBJECTS && !storesWholeKeys(out.schema))) {
-                return list.stream().map(SortedItem::item).collect(Collectors.toCollection(ArrayList::new));
-            }
-            if (objects == MAX_SORT_OBJECTS) {
-                throw new UnfitValueException("two of its keys have the same content, so their order is undefined;"
-                        + " use a LinkedHashSet or LinkedHashMap");
-            }
-        }
-    }
-
-    /** Otherwise keys may differ only in a member that the group has not adopted. They merge, as in the old build. */
-    private boolean storesWholeKeys(Predicate<SchemaLine> schema) {
-        return !keys.hasLine(schema.negate());
+        return items.stream()
+                .map(item -> new SortedItem<>(out.sortKeyOf(keyOf.apply(item), keys), item))
+                .sorted(Comparator.comparingLong(SortedItem::key))
+                .map(SortedItem::item)
+                .toList();
     }
 
     @Override
     Object getContent(Object target, ValueReader in) {
         in.at(JsonToken.START_ARRAY);
-        CollectionKind kind = in.isSnapshot()
-                ? CollectionKind.ofCode(in.next(JsonToken.VALUE_NUMBER_INT).getIntValue())
-                : ofMessages;
-        int fixedSize = kind == CollectionKind.ARRAY_AS_LIST
-                ? in.next(JsonToken.VALUE_NUMBER_INT).getIntValue()
-                : 0;
+        if (!(in instanceof SnapshotReader snapshot)) {
+            return fill(target == null ? absent() : target, ofMessages, in);
+        }
+        int code = nextNumber(in);
+        if (code < 0) {
+            int id = in.begin(null);
+            Object view = ReadOnlyView.ofCode(code).wrap(readNext(in));
+            in.next(JsonToken.END_ARRAY);
+            return in.end(id, view);
+        }
+        CollectionKind kind = CollectionKind.ofCode(code);
+        int fixedSize = kind == CollectionKind.ARRAY_AS_LIST ? nextNumber(in) : 0;
+        int comparator = kind.isSorted() && snapshot.hasFormat2 ? nextNumber(in) : 0;
         if (target != null) {
-            return fill(target, CollectionKind.ofClass(target.getClass()), in);
+            return fill(target, kind, in);
+        }
+        if (comparator < 0) {
+            throw CollectionChecks.lostComparator();
         }
         if (!declared.isAssignableFrom(kind.type)) {
             throw new UnfitValueException("the snapshot has a " + kind.type.getName());
         }
-        return fill(
-                kind == CollectionKind.ARRAY_AS_LIST ? Arrays.asList(new Object[fixedSize]) : kind.create(keyType),
-                kind,
-                in);
+        if (kind.isImmutable()) {
+            int id = in.begin(null);
+            return in.end(id, complete(kind, readItems(in, kind.isHashed()), in.schema));
+        }
+        Object created = kind == CollectionKind.ARRAY_AS_LIST
+                ? Arrays.asList(new Object[fixedSize])
+                : kind.create(keyType, JdkComparators.ofNumber(comparator));
+        return fill(created, kind, in);
+    }
+
+    private static int nextNumber(ValueReader in) {
+        return in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
     }
 
     /**
-     * Reads the items. A comparator or an eviction may depend on other fields of the owner, so such items wait for
-     * those. A key within a cycle may be unfinished when it is added, so its collection is filled again at the end.
-     *
-     * @param kind null for a class of the application
+     * Reads the items into a mutable collection. The place of a key may depend on something that is still missing: on
+     * the owner's other fields if the comparator or eviction is the application's, or on the rest of a cycle.
      */
-    private Object fill(Object target, CollectionKind kind, ValueReader in) {
-        boolean isImmutable = kind != null && kind.isImmutable();
-        int id = in.begin(isImmutable ? null : target);
-        // Adding one element copies such a list, and a fixed one can't be cleared.
-        boolean isAtOnce = kind == CollectionKind.COPY_ON_WRITE_LIST || kind == CollectionKind.ARRAY_AS_LIST;
-        boolean waitsForOwner = kind == null || CollectionChecks.hasOwnComparator(target);
-        boolean isKeyed = isKeyed(target);
-        boolean hasCycle = false;
-        if (!isAtOnce) {
-            clear(target);
-        }
-        Map<Integer, Integer> keysByHash =
-                in.isUntrusted() && isKeyed && !NATURALLY_SORTED.contains(keyType) ? new HashMap<>() : null;
-        List<Item> kept = new ArrayList<>();
-        int count = 0;
-        for (; in.nextElement(); count++) {
-            long cycles = in.cycles();
-            Object key = keys.read(in);
-            if (isKeyed && !isImmutable && !hasCycle && in.cycles() != cycles) {
-                hasCycle = true;
-                itemsOf(target).forEach(kept::add);
-            }
-            // A hash table compares such keys one by one.
-            if (keysByHash != null && keysByHash.merge(Objects.hashCode(key), 1, Integer::sum) > MAX_EQUAL_HASHES) {
-                throw new UnfitValueException("more than " + MAX_EQUAL_HASHES + " of its keys have the same hash code");
-            }
-            Object value = values == null ? null : values.readNext(in);
-            if (waitsForOwner || isAtOnce || hasCycle) {
-                kept.add(new Item(key, value));
-            } else {
-                add(target, key, value);
-            }
-        }
-        int expected = count;
-        Runnable refill = () -> requireSize(replaceContent(target, kept), expected, in);
-        if (hasCycle) {
-            // The constructor of a record may look at the collection, or copy it, before the end of the snapshot.
-            ValueReader.attempt(refill);
-            in.afterAll(refill);
-        } else if (waitsForOwner) {
-            in.afterOwner(refill);
-        } else if (isAtOnce) {
-            refill.run();
+    private Object fill(Object target, CollectionKind written, ValueReader in) {
+        int id = in.begin(target);
+        StoredMember holder = in.member;
+        long usesBefore = in.unfinishedUses();
+        boolean isKeyed = CollectionChecks.isKeyed(target);
+        Items items = readItems(in, isKeyed);
+        // A client's call may repeat a key.
+        Refill refill =
+                new Refill(target, items, holder, () -> in instanceof SnapshotReader ? minSizeOf(items, in.schema) : 0);
+        boolean readsOwner = CollectionKind.ofClass(target.getClass()) == null || JdkComparators.isOwn(target);
+        if (readsOwner || (isKeyed && in.unfinishedUses() != usesBefore && keys.mayHold(Content.MUTABLE_OBJECTS))) {
+            in.fillProvisionally(refill, readsOwner);
         } else {
-            requireSize(target, expected, in);
+            refill.fillChecked();
+            if (keyType.isEnum() && in instanceof SnapshotReader snapshot && snapshot.hasFormat2) {
+                requireSameOrder(target, written, items);
+            }
         }
-        return in.end(id, isImmutable ? kind.complete(target) : target);
+        return in.end(id, target);
     }
 
-    private void requireSize(Object target, int expected, ValueReader in) {
-        if (sizeOf(target) != expected && in.isSnapshot() && storesWholeKeys(in.schema)) {
-            throw new UnfitValueException("a " + name() + " keeps only " + sizeOf(target) + " of its " + expected
-                    + " stored entries; restore its former limit, comparator or equals");
+    /** The schema has this order only where the types or the constructor show it; see {@link OrderLines}. */
+    private void requireSameOrder(Object target, CollectionKind written, Items items) {
+        if (written.sortsByKey()
+                && CollectionKind.ofClass(target.getClass()) == written
+                && !items.haveOrderOf(target)) {
+            throw new UnfitValueException("this build sorts its keys in another order; restore the former order of the"
+                    + " constants of " + keys.name());
         }
+    }
+
+    private Items readItems(ValueReader in, boolean isKeyed) {
+        Items items = newItems();
+        Map<Integer, Integer> keysByHash =
+                in.isUntrusted() && isKeyed && !NATURALLY_SORTED.contains(keyType) ? new HashMap<>() : null;
+        if (keysByHash != null && (hasOwnOrder || keys.mayHold(Content.COMPARED_OBJECTS))) {
+            ((MessageReader) in).noteComparedObjects();
+        }
+        while (in.nextElement()) {
+            items.keys().add(keys.read(in));
+            if (values != null) {
+                items.values().add(values.readNext(in));
+            }
+        }
+        if (keysByHash != null) {
+            items.keys().forEach(key -> countHash(key, keysByHash));
+        }
+        return items;
+    }
+
+    /** A hash table compares keys with the same hash code one by one. */
+    private static void countHash(Object key, Map<Integer, Integer> keysByHash) {
+        int hash;
+        try {
+            hash = Objects.hashCode(key);
+        } catch (RuntimeException | StackOverflowError _) {
+            // The key is unfinished, or else the filling reports this.
+            hash = 0;
+        }
+        if (keysByHash.merge(hash, 1, Integer::sum) > MAX_EQUAL_HASHES) {
+            throw new UnfitValueException("more than " + MAX_EQUAL_HASHES + " of its keys have the same hash code");
+        }
+    }
+
+    private Items newItems() {
+        return new Items(new ArrayList<>(), values == null ? null : new ArrayList<>());
+    }
+
+    private Object complete(CollectionKind immutable, Items items, Predicate<SchemaLine> schema) {
+        Object collected = immutable.create(keyType, null);
+        new Refill(collected, items, null, () -> minSizeOf(items, schema)).fillChecked();
+        return immutable.complete(collected);
+    }
+
+    /** Makes a collection of the same immutable kind as another. */
+    Object immutableLike(Object former, Items items) {
+        CollectionKind kind = CollectionKind.of(former);
+        return CollectionChecks.comparingKeys(() -> kind.complete(items.copyInto(kind.create(keyType, null))));
+    }
+
+    /** Keys may merge if they differ only in members that the group has not adopted, as they do in the old build. */
+    int minSizeOf(Items items, Predicate<SchemaLine> schema) {
+        if (items.size() < 2 || !keys.hasLine(schema.negate())) {
+            return items.size();
+        }
+        ContentDigest digest = new ContentDigest(schema);
+        return (int) items.keys().stream()
+                .map(key -> digest.ofContent(key, keys))
+                .distinct()
+                .count();
     }
 
     @Override
+    void saveContent(Object value, UndoLog undo) {
+        Items former = Items.of(value);
+        undo.add(new Refill(value, former, null, former::size));
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // A converted value is the same object unless it has changed.
     Object convert(Object value, Conversion conversion) {
-        CollectionKind kind = CollectionKind.of(value);
-        boolean isImmutable = kind != null && kind.isImmutable();
-        if (!conversion.affects(keys) && !isImmutable) {
-            Map<Object, Object> map = (Map<Object, Object>) value;
-            if (conversion.isTrial) {
-                map.values().forEach(held -> conversion.apply(held, values));
-            } else {
-                map.replaceAll((_, held) -> conversion.apply(held, values));
-            }
+        ReadOnlyView view = ReadOnlyView.of(value);
+        if (view != null) {
+            Object inner = conversion.opener.innerOf(value);
+            Object converted = conversion.applyAtSameDepth(inner, this);
+            return converted == inner ? value : view.wrap(converted);
+        }
+        boolean isRekeyed = CollectionChecks.isKeyed(value) && (hasOwnOrder || conversion.affects(keys));
+        if (!isRekeyed && isMutable(value) && (value instanceof Map || value instanceof List)) {
+            convertInPlace(value, conversion);
             return value;
         }
-        List<Item> items = itemsOf(value)
-                .map(item -> new Item(conversion.apply(item.key(), keys), conversion.apply(item.value(), values)))
-                .toList();
-        if (conversion.isTrial) {
-            requireDistinct(value, items, conversion);
+        Items items = Items.of(value);
+        items.keys().replaceAll(key -> conversion.apply(key, keys));
+        if (values != null) {
+            items.values().replaceAll(held -> conversion.apply(held, values));
         }
-        if (isImmutable) {
-            return kind.complete(replaceContent(kind.create(keyType), items));
+        boolean isUnchanged = items.areThoseOf(value);
+        if (isRekeyed && (!isUnchanged || hasOwnOrder || keys.mayHold(Content.MUTABLE_OBJECTS))) {
+            return conversion.rekey(value, this, items);
         }
-        return conversion.isTrial ? value : replaceContent(value, items);
+        if (!isUnchanged && !isMutable(value)) {
+            return immutableLike(value, items);
+        }
+        if (!isUnchanged) {
+            conversion.change(undo -> saveContent(value, undo), () -> items.copyInto(value));
+        }
+        return value;
     }
 
-    /** Dropping a member must not merge keys. This also shows whether the comparator accepts the converted ones. */
-    private void requireDistinct(Object value, List<Item> items, Conversion conversion) {
-        if (!isKeyed(value)) {
+    /** Replaces one value after the other, so that the heap need not hold the former and the new ones. */
+    private void convertInPlace(Object value, Conversion conversion) {
+        Codec codec = values == null ? keys : values;
+        Collection<?> held = value instanceof Map<?, ?> map ? map.values() : (List<?>) value;
+        if (conversion.isSurvey() || codec instanceof ClassCodec) {
+            held.forEach(each -> conversion.apply(each, codec));
             return;
         }
-        boolean isSorted = value instanceof SortedMap || value instanceof SortedSet || value instanceof PriorityQueue;
-        Set<Object> distinct =
-                isSorted ? new TreeSet<>((Comparator<Object>) CollectionChecks.comparatorOf(value)) : new HashSet<>();
-        items.forEach(item -> distinct.add(item.key()));
-        if (distinct.size() < items.size() && !(value instanceof PriorityQueue) && keys.hasLine(conversion::drops)) {
-            throw new NotInSchemaException("a retired member by which the keys of a " + name() + " differ");
-        }
+        conversion.change(
+                undo -> {
+                    Iterator<?> former = new ArrayList<>(held).iterator();
+                    undo.add(() -> replaceAll(value, _ -> former.next()));
+                },
+                () -> replaceAll(value, each -> conversion.apply(each, codec)));
     }
 
-    private Stream<Item> itemsOf(Object value) {
-        return values == null
-                ? ((Collection<?>) value).stream().map(element -> new Item(element, null))
-                : ((Map<?, ?>) value).entrySet().stream().map(entry -> new Item(entry.getKey(), entry.getValue()));
-    }
-
-    private Object replaceContent(Object target, List<Item> items) {
-        if (CollectionKind.ofClass(target.getClass()) == CollectionKind.ARRAY_AS_LIST) {
-            List<Object> fixed = (List<Object>) target;
-            if (fixed.size() != items.size()) {
-                throw new UnfitValueException("the constructor makes a list of another size; remove 'final'");
-            }
-            for (int i = 0; i < items.size(); i++) {
-                fixed.set(i, items.get(i).key());
-            }
-            return target;
-        }
-        clear(target);
-        if (target instanceof List) {
-            ((List<Object>) target).addAll(items.stream().map(Item::key).toList());
+    private static void replaceAll(Object mapOrList, Function<Object, Object> replace) {
+        if (mapOrList instanceof Map) {
+            ((Map<Object, Object>) mapOrList).replaceAll((_, held) -> replace.apply(held));
         } else {
-            items.forEach(item -> add(target, item.key(), item.value()));
+            ((List<Object>) mapOrList).replaceAll(replace::apply);
         }
-        return target;
-    }
-
-    /** Whether the place of an item depends on the content of its key. */
-    private static boolean isKeyed(Object target) {
-        return target instanceof Map || target instanceof Set || target instanceof PriorityQueue;
-    }
-
-    private void add(Object target, Object key, Object value) {
-        if (values == null) {
-            ((Collection<Object>) target).add(key);
-        } else {
-            ((Map<Object, Object>) target).put(key, value);
-        }
-    }
-
-    private void clear(Object target) {
-        if (values == null) {
-            ((Collection<?>) target).clear();
-        } else {
-            ((Map<?, ?>) target).clear();
-        }
-    }
-
-    private int sizeOf(Object target) {
-        return values == null ? ((Collection<?>) target).size() : ((Map<?, ?>) target).size();
     }
 
     @Override
     Object sample(RandomGenerator random, int depth) {
-        Object target = absent();
+        Items items = newItems();
         for (int left = depth >= MAX_SAMPLE_DEPTH ? 0 : random.nextInt(4); left > 0; left--) {
-            add(target, keys.sample(random, depth + 1), values == null ? null : values.sample(random, depth + 1));
+            items.keys().add(keys.sample(random, depth + 1));
+            if (values != null) {
+                items.values().add(values.sample(random, depth + 1));
+            }
         }
-        return target;
+        return items.copyInto(absent());
     }
 
     @Override
     Object absent() {
-        return ofMessages.create(keyType);
+        return ofMessages.create(keyType, null);
     }
 
     @Override
     boolean isAbsent(Object value) {
-        return value != null && sizeOf(value) == 0;
+        return value != null && Items.sizeOf(value) == 0;
     }
 }

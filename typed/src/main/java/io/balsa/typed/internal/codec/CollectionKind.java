@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -79,6 +80,12 @@ enum CollectionKind {
         COLLECTIONS_MAP.covers(Collections.emptyMap(), Collections.singletonMap(1, 1));
     }
 
+    /** Kotlin's empty collections behave as those of {@code Collections} do, and come back as those. */
+    private static final Map<String, CollectionKind> OF_KOTLIN = Map.of(
+            "kotlin.collections.EmptyList", COLLECTIONS_LIST,
+            "kotlin.collections.EmptySet", COLLECTIONS_SET,
+            "kotlin.collections.EmptyMap", COLLECTIONS_MAP);
+
     /** Its number in snapshots, which is its position counted from 1. It never changes. */
     final int code;
 
@@ -97,7 +104,16 @@ enum CollectionKind {
 
     /** Null for a view, a subclass, or a class that is not listed. */
     static CollectionKind ofClass(Class<?> type) {
-        return EnumSet.class.isAssignableFrom(type) ? ENUM_SET : BY_CLASS.get(type);
+        CollectionKind listed = BY_CLASS.get(type);
+        return listed != null
+                ? listed
+                : EnumSet.class.isAssignableFrom(type) ? ENUM_SET : OF_KOTLIN.get(type.getName());
+    }
+
+    /** Like {@link #ofClass}, but a subclass of the application has the kind that it extends. */
+    static CollectionKind ofAncestor(Class<?> type) {
+        CollectionKind kind = ofClass(type);
+        return kind != null || TypeWalk.isOfJdk(type) ? kind : ofAncestor(type.getSuperclass());
     }
 
     /** Like {@link #ofClass}. The lists of {@code List.of} and {@code Stream.toList} have one class. */
@@ -130,6 +146,26 @@ enum CollectionKind {
                 || this == PRIORITY_QUEUE;
     }
 
+    /** Whether a comparator or the order of an enum decides the order of its keys. */
+    boolean sortsByKey() {
+        return isSorted() || this == ENUM_MAP || this == ENUM_SET;
+    }
+
+    /** Whether its order is a part of its content. That of a priority queue is, since it breaks ties. */
+    boolean storesOrder() {
+        return this == PRIORITY_QUEUE
+                || !(isHashed() || sortsByKey() || this == COLLECTIONS_SET || this == COLLECTIONS_MAP);
+    }
+
+    /** An estimate, without the items themselves. */
+    long heapBytes(int size) {
+        if (Map.class.isAssignableFrom(type) || Set.class.isAssignableFrom(type)) {
+            return 72 + (isImmutable() ? 16L : this == ENUM_SET ? 0L : 48L) * size;
+        }
+        boolean hasNodes = this == LINKED_LIST || this == CONCURRENT_QUEUE || this == CONCURRENT_DEQUE;
+        return (this == ARRAY_DEQUE || this == PRIORITY_QUEUE ? 104 : 32) + (hasNodes ? 24L : 6L) * size;
+    }
+
     /** Whether equal collections may iterate in different orders. */
     boolean isHashed() {
         return this == HASH_SET
@@ -139,22 +175,26 @@ enum CollectionKind {
                 || this == IMMUTABLE_MAP;
     }
 
-    /** Creates an empty collection. For an immutable kind, it collects the content for {@link #complete}. */
+    /**
+     * Creates an empty collection. For an immutable kind, it collects the content for {@link #complete}.
+     *
+     * @param order for a sorted kind; null for the natural one
+     */
     @SuppressWarnings({"unchecked", "rawtypes", "JdkObsolete"}) // The application has chosen these classes.
-    Object create(Class keyType) {
+    Object create(Class keyType, Comparator order) {
         return switch (this) {
             case ARRAY_LIST, ARRAY_AS_LIST, IMMUTABLE_LIST, STREAM_LIST, COLLECTIONS_LIST -> new ArrayList<>();
             case LINKED_HASH_SET -> new LinkedHashSet<>();
             case LINKED_HASH_MAP -> new LinkedHashMap<>();
-            case TREE_SET -> new TreeSet<>();
-            case TREE_MAP -> new TreeMap<>();
+            case TREE_SET -> new TreeSet<Object>(order);
+            case TREE_MAP -> new TreeMap<Object, Object>(order);
             case LINKED_LIST -> new LinkedList<>();
             case ARRAY_DEQUE -> new ArrayDeque<>();
-            case PRIORITY_QUEUE -> new PriorityQueue<>();
+            case PRIORITY_QUEUE -> new PriorityQueue<Object>(order);
             case ENUM_MAP -> new EnumMap<>(keyType);
             case ENUM_SET -> EnumSet.noneOf(keyType);
-            case SKIP_LIST_SET -> new ConcurrentSkipListSet<>();
-            case SKIP_LIST_MAP -> new ConcurrentSkipListMap<>();
+            case SKIP_LIST_SET -> new ConcurrentSkipListSet<Object>(order);
+            case SKIP_LIST_MAP -> new ConcurrentSkipListMap<Object, Object>(order);
             case CONCURRENT_QUEUE -> new ConcurrentLinkedQueue<>();
             case CONCURRENT_DEQUE -> new ConcurrentLinkedDeque<>();
             case COPY_ON_WRITE_LIST -> new CopyOnWriteArrayList<>();

@@ -1,95 +1,176 @@
 package io.balsa.typed.internal.codec;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Brings a state from one schema into another, in place, and visits only the types that have a changed line. Members
- * that are added or dropped get their initial values, so that all copies agree, whenever each got the new build.
+ * Brings a state from one schema into another, in place, entirely or not at all. It visits only the types that a
+ * changed line concerns. Members that are added or dropped get their initial values, so that all copies agree, whenever
+ * each got the new build.
+ *
+ * <p>It walks twice. The <em>survey</em> changes nothing, and finds what is in the way. It can't foresee what the
+ * application's code makes of changed objects, such as a comparator that reads a new field. If it meets such code, the
+ * second walk keeps an undo log. A rehearsal is the same, and then undoes it all. Not thread-safe.
  */
 public final class Conversion {
     /** Objects below this many others wait in a queue, so that a long chain of them needs no stack. */
     private static final int MAX_NESTED_OBJECTS = 4;
 
+    /** An immutable value that holds this many others is converted only once, and stays shared. */
+    private static final int LARGE_VALUES = 16;
+
+    /**
+     * The values of added fields, by the name of their class; see {@link ChangedFields#initialValues}.
+     *
+     * @param schema the one in which they were written
+     */
+    public record InitialValues(Map<String, byte[]> values, Predicate<SchemaLine> schema) {}
+
+    private enum Walk {
+        /** A survey that also checks the keys of the collections which an undo would fill. */
+        CHECKING_SURVEY,
+        SURVEY,
+        UNDOABLE,
+        FINAL
+    }
+
     final Predicate<SchemaLine> before;
-    final Predicate<SchemaLine> after;
-
-    /** Whether nothing may change. A trial throws whatever the conversion would. */
-    final boolean isTrial;
-
-    /** By the name of a class with added fields; see {@link ClassCodec#initialValues}. */
-    final Map<String, byte[]> initialValues;
-
-    /** The schema in which those values were written. */
-    final Predicate<SchemaLine> ofInitialValues;
+    final InitialValues initial;
+    final ViewOpener opener = new ViewOpener();
 
     /** The added members in which commands had stored something already. */
     final SortedSet<String> overwritten = new TreeSet<>();
 
-    /** The records with a mutable component that were made again. One that was held twice stays one. */
-    final IdentityHashMap<Object, Object> rebuiltRecords = new IdentityHashMap<>();
-
+    private final Object state;
+    private final Codec stateCodec;
+    private final Predicate<SchemaLine> after;
     private final Map<Codec, Boolean> affected = new HashMap<>();
-    private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<ClassCodec, ChangedFields> changedFields = new HashMap<>();
+
+    /** How many entries a collection must keep, where the survey has found that some of its keys may merge. */
+    private final Map<Object, Integer> minSizes = new IdentityHashMap<>();
+
+    private final UndoLog undo = new UndoLog();
+    private final List<Refill> refills = new ArrayList<>();
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private Walk walk;
+    private boolean needsUndo;
+
+    /** The mutable objects of the current walk. */
+    private Set<Object> visited;
+
+    /** The immutable values of the current walk that must stay one object, with what they have become. */
+    private Map<Object, Object> converted;
+
+    /** The innermost member whose value is being converted. */
+    private StoredMember member;
+
     private int nestedObjects;
+    private long values;
 
     /** Counted from the nearest object of a class, so that it does not depend on the order of the walk. */
     private int depth;
 
-    private Conversion(
-            Predicate<SchemaLine> before,
-            Predicate<SchemaLine> after,
-            boolean isTrial,
-            Predicate<SchemaLine> ofInitial,
-            Map<String, byte[]> initial) {
-        this.before = before;
-        this.after = after;
-        this.isTrial = isTrial;
-        this.ofInitialValues = ofInitial;
-        this.initialValues = initial;
-    }
-
-    /**
-     * Checks that a state can be converted.
-     *
-     * @throws NotInSchemaException if the state still needs a line that is dropped, or is too deep
-     * @throws RuntimeException if a constructor or a comparator of the application rejects a converted value
-     */
-    public static void rehearse(Object state, Codec codec, Predicate<SchemaLine> before, Predicate<SchemaLine> after) {
-        new Conversion(before, after, true, after, Map.of()).applyToAll(state, codec);
-    }
-
-    /** Converts a state that has passed {@link #rehearse}, and returns the added members that had other values. */
-    public static SortedSet<String> run(
+    public Conversion(
             Object state,
             Codec codec,
             Predicate<SchemaLine> before,
             Predicate<SchemaLine> after,
-            Predicate<SchemaLine> ofInitialValues,
-            Map<String, byte[]> initialValues) {
-        Conversion conversion = new Conversion(before, after, false, ofInitialValues, initialValues);
-        conversion.applyToAll(state, codec);
-        return conversion.overwritten;
+            InitialValues initial) {
+        this.state = state;
+        this.stateCodec = codec;
+        this.before = before;
+        this.after = after;
+        this.initial = initial;
     }
 
-    private void applyToAll(Object state, Codec codec) {
-        apply(state, codec);
-        while (!waiting.isEmpty()) {
-            inPlace(waiting.remove());
+    /** Throws whatever {@link #run} would, and leaves the state as it was. Nothing else may read it meanwhile. */
+    public void rehearse() {
+        walk(Walk.CHECKING_SURVEY);
+        if (needsUndo) {
+            try {
+                walk(Walk.UNDOABLE);
+            } finally {
+                undo.undo();
+            }
         }
     }
 
-    /** Converts the fields of an object of a class. That happens at once if possible, since it may be a key. */
-    void inPlace(Runnable fields) {
+    /**
+     * Converts the state, and returns the added members that had other values. If it throws one of these exceptions,
+     * the state is as it was.
+     *
+     * @throws NotInSchemaException if the state still needs a line that is dropped, or is too deep
+     * @throws UnfitValueException if a constructor or a comparator of the application rejects a converted value, or if
+     *     keys would merge
+     */
+    public SortedSet<String> run() {
+        walk(Walk.SURVEY);
+        try {
+            walk(needsUndo ? Walk.UNDOABLE : Walk.FINAL);
+        } catch (NotInSchemaException | UnfitValueException failure) {
+            if (!needsUndo) {
+                throw new IllegalStateException("the conversion has failed halfway: " + failure.getMessage(), failure);
+            }
+            undo.undo();
+            throw failure;
+        }
+        return overwritten;
+    }
+
+    private void walk(Walk kind) {
+        walk = kind;
+        visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        converted = new IdentityHashMap<>();
+        if (stateCodec.hasLine(this::changes)) {
+            apply(state, stateCodec);
+        }
+        while (!waiting.isEmpty()) {
+            descend(waiting.remove());
+        }
+        Refill.completeAll(refills);
+        refills.forEach(Refill::requireFindsItsKeys);
+    }
+
+    boolean isSurvey() {
+        return walk == Walk.SURVEY || walk == Walk.CHECKING_SURVEY;
+    }
+
+    /** Notes that the application's code will see changed objects, so that only the real thing shows the outcome. */
+    void requireUndo() {
+        needsUndo |= isSurvey();
+    }
+
+    /** Changes the state, unless this is the survey. */
+    void change(Consumer<UndoLog> save, Runnable change) {
+        if (walk == Walk.UNDOABLE) {
+            save.accept(undo);
+        }
+        if (!isSurvey()) {
+            change.run();
+        }
+    }
+
+    /** Resets the added and dropped fields of an object. That can't wait in the queue, since it may be a key. */
+    void resetFields(Object owner, ClassCodec codec) {
+        changedFields
+                .computeIfAbsent(codec, _ -> new ChangedFields(codec, before, after))
+                .reset(owner, this);
+    }
+
+    /** Converts what an object of a class holds, at once if possible. */
+    void descend(Runnable fields) {
         if (nestedObjects == MAX_NESTED_OBJECTS) {
             waiting.add(fields);
             return;
@@ -102,6 +183,35 @@ public final class Conversion {
         depth = outerDepth;
     }
 
+    /**
+     * Gives a set, map or priority queue its converted items, and returns it or its replacement. Once all fields are
+     * reset, it must find each of its keys, and must not have lost any.
+     */
+    Object rekey(Object collection, CollectionCodec codec, Items items) {
+        if (isSurvey()) {
+            requireUndo();
+            if (walk == Walk.CHECKING_SURVEY) {
+                // An undo could not bring such a collection back.
+                CollectionChecks.requireFindsItsKeys(collection);
+            }
+            int minSize = codec.minSizeOf(items, before);
+            if (minSize < items.size()) {
+                minSizes.put(collection, minSize);
+            }
+            return collection;
+        }
+        int minSize = minSizes.getOrDefault(collection, items.size());
+        boolean isMutable = codec.isMutable(collection);
+        Refill refill = isMutable
+                ? new Refill(collection, items, member, () -> minSize)
+                : Refill.ofImmutable(codec.immutableLike(collection, items), member, minSize);
+        if (isMutable) {
+            change(log -> codec.saveContent(collection, log), refill::attempt);
+        }
+        refills.add(refill);
+        return refill.target();
+    }
+
     private boolean changes(SchemaLine line) {
         return before.test(line) != after.test(line);
     }
@@ -110,12 +220,32 @@ public final class Conversion {
         return after.test(line) && !before.test(line);
     }
 
-    boolean drops(SchemaLine line) {
-        return before.test(line) && !after.test(line);
+    boolean keeps(SchemaLine line) {
+        return before.test(line) && after.test(line);
     }
 
+    /** Whether the state may hold a constant or subtype afterwards. */
+    boolean allows(SchemaLine line) {
+        return after.test(line);
+    }
+
+    /** A comparator of the application may read any field, so each change concerns its collection. */
     boolean affects(Codec codec) {
-        return affected.computeIfAbsent(codec, _ -> codec.hasLine(this::changes));
+        return affected.computeIfAbsent(
+                codec, _ -> codec.mayHold(Codec.Content.OWN_ORDER) || codec.hasLine(this::changes));
+    }
+
+    /** Like {@link #apply}, for the value of a member. */
+    Object applyToMember(StoredMember inner, Object owner) {
+        StoredMember outer = member;
+        member = inner;
+        try {
+            return apply(inner.in(owner), inner.codec());
+        } catch (UnfitValueException unfit) {
+            throw unfit.in(inner.path());
+        } finally {
+            member = outer;
+        }
     }
 
     /** Returns the converted value, which is the same object unless it is immutable and has changed. */
@@ -123,17 +253,37 @@ public final class Conversion {
         if (value != null && depth == Cbor.MAX_DEPTH) {
             throw new NotInSchemaException("values that are nested more than " + Cbor.MAX_DEPTH + " levels deep");
         }
+        values++;
         depth++;
-        Object converted = applyAtSameDepth(value, codec);
+        Object result = applyAtSameDepth(value, codec);
         depth--;
-        return converted;
+        return result;
     }
 
     /** Like {@link #apply}, for a value of a sealed type whose subtype has been found. */
+    @SuppressWarnings("ReferenceEquality") // A converted value is the same object unless it has changed.
     Object applyAtSameDepth(Object value, Codec codec) {
-        boolean isSkipped = value == null
-                || !affects(codec)
-                || (codec instanceof MutableCodec mutable && mutable.isMutable(value) && !visited.add(value));
-        return isSkipped ? value : codec.convert(value, this);
+        if (value == null || !affects(codec)) {
+            return value;
+        }
+        if (codec.isMutable(value)) {
+            return visited.add(value) ? codec.convert(value, this) : value;
+        }
+        // The codec of a sealed type must check each use, and leaves the rest to that of the subtype.
+        if (codec instanceof VariantCodec) {
+            return codec.convert(value, this);
+        }
+        Object known = converted.isEmpty() ? null : converted.get(value);
+        if (known != null) {
+            return known;
+        }
+        long valuesBefore = values;
+        Object result = codec.convert(value, this);
+        if (values - valuesBefore >= LARGE_VALUES
+                || (result != value && codec.mayHold(Codec.Content.MUTABLE_OBJECTS))) {
+            values = valuesBefore;
+            converted.put(value, result);
+        }
+        return result;
     }
 }

@@ -5,8 +5,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
 /**
@@ -14,6 +15,19 @@ import tools.jackson.core.JsonToken;
  * a message has a map from their names.
  */
 final class MemberList {
+    /** Does something with the value of one member. */
+    interface Action {
+        void accept(StoredMember member);
+    }
+
+    /**
+     * The members that a snapshot has, in its order. Those that can lead to an object of a class come last. So within a
+     * cycle, the constructors and hash codes that meet an unfinished object find its plain values.
+     *
+     * @param plainCount how many can't lead to one
+     */
+    record Layout(List<StoredMember> order, int plainCount) {}
+
     private final String owner;
     private final List<StoredMember> all;
     private final Map<String, StoredMember> byTag = new HashMap<>();
@@ -28,9 +42,7 @@ final class MemberList {
         components.add(new Codec.Component(kind, null, false));
         for (StoredMember member : all) {
             components.add(member.component());
-            if (byTag.put(member.tag().getValue(), member) != null) {
-                throw new UnfitValueException("two fields have this name; give one @StoredAs").in(member.path());
-            }
+            byTag.put(member.tag().getValue(), member);
         }
     }
 
@@ -42,32 +54,49 @@ final class MemberList {
         return components;
     }
 
+    /** The line that says that the owner exists. */
+    SchemaLine ownerLine() {
+        return components.getFirst().line();
+    }
+
     StoredMember named(String tag) {
         return byTag.get(tag);
     }
 
-    /**
-     * The members that a snapshot has, in its order. Those that can lead to an object of a class come last. So within a
-     * cycle, the constructors and hash codes that meet an unfinished object find its plain values.
-     */
-    List<StoredMember> orderIn(Predicate<SchemaLine> schema) {
-        Predicate<Codec.Component> isStored = it -> it.line() == null || schema.test(it.line());
-        return all.stream()
-                .filter(member -> schema.test(member.line()))
-                .sorted(Comparator.comparing(member -> Codec.closureOf(List.of(member.component()), isStored).stream()
-                        .anyMatch(it -> it.codec() instanceof ClassCodec)))
-                .toList();
+    /** An estimate for one object of the owner. */
+    long heapBytes() {
+        return 16 + 6L * all.size();
     }
 
-    /** @param isOmitted whether a message leaves a member out */
-    void write(ValueWriter out, Predicate<StoredMember> isOmitted, Consumer<StoredMember> writeValue) {
-        if (out.isSnapshot()) {
-            writeByPosition(out.orderOf(this), out, writeValue);
-            return;
-        }
-        out.to.writeStartObject();
+    Layout layoutIn(Predicate<SchemaLine> schema) {
+        Map<Boolean, List<StoredMember>> byLeadsToClass = all.stream()
+                .filter(member -> schema.test(member.line()))
+                .collect(Collectors.partitioningBy(member -> member.codec() instanceof ClassCodec
+                        || member.codec().reaches(it -> it.isIn(schema), ClassCodec.class::isInstance)));
+        List<StoredMember> plain = byLeadsToClass.get(false);
+        return new Layout(
+                Stream.concat(plain.stream(), byLeadsToClass.get(true).stream()).toList(), plain.size());
+    }
+
+    long hash(Object value, ContentDigest digest) {
+        long hash = 0;
         for (StoredMember member : all) {
-            if (out.schema.test(member.line()) && !isOmitted.test(member)) {
+            try {
+                if (digest.schema.test(member.line())) {
+                    hash = ContentDigest.mix(hash, digest.of(member.in(value), member.codec()));
+                }
+            } catch (UnfitValueException unfit) {
+                throw unfit.in(member.path());
+            }
+        }
+        return hash;
+    }
+
+    static void writeByName(
+            List<StoredMember> order, MessageWriter out, Predicate<StoredMember> isOmitted, Action writeValue) {
+        out.startMap();
+        for (StoredMember member : order) {
+            if (!isOmitted.test(member)) {
                 out.to.writeName(member.tag());
                 run(writeValue, member);
             }
@@ -75,43 +104,49 @@ final class MemberList {
         out.to.writeEndObject();
     }
 
-    static void writeByPosition(List<StoredMember> order, ValueWriter out, Consumer<StoredMember> writeValue) {
+    static void writeByPosition(List<StoredMember> order, SnapshotWriter out, Action writeValue) {
         out.to.writeStartArray();
-        order.forEach(member -> run(writeValue, member));
+        for (StoredMember member : order) {
+            run(writeValue, member);
+        }
         out.to.writeEndArray();
     }
 
-    static void readByPosition(List<StoredMember> order, ValueReader in, Consumer<StoredMember> readValue) {
+    /**
+     * Reads the array at the current token, and returns how many of the members it has.
+     *
+     * @param readValue is called at the first token of a member's value
+     */
+    static int readByPosition(List<StoredMember> order, SnapshotReader in, Action readValue) {
         in.at(JsonToken.START_ARRAY);
-        for (StoredMember member : order) {
-            in.next();
-            run(readValue, member);
+        StoredMember outer = in.member;
+        int count = 0;
+        while (in.nextElement()) {
+            in.member = order.get(count++);
+            run(readValue, in.member);
         }
-        in.next(JsonToken.END_ARRAY);
+        in.member = outer;
+        return count;
     }
 
-    /** @param readValue is called at the first token of a member's value */
-    void read(ValueReader in, Consumer<StoredMember> readValue) {
-        if (in.isSnapshot()) {
-            readByPosition(in.orderOf(this), in, readValue);
-            return;
-        }
-        in.at(JsonToken.START_OBJECT);
-        while (in.next() != JsonToken.END_OBJECT) {
+    /** Like {@link #readByPosition}, for a map whose first name or whose end is the current token. */
+    void readByName(MessageReader in, boolean isOfClass, Action readValue) {
+        StoredMember outer = in.member;
+        for (; !in.from.hasToken(JsonToken.END_OBJECT); in.next()) {
             String tag = in.from.currentName();
             StoredMember member = byTag.get(tag);
             in.next();
             if (member != null && in.schema.test(member.line())) {
+                in.member = member;
                 run(readValue, member);
-            } else if (in.skipsUnknownMembers) {
-                in.from.skipChildren();
             } else {
-                throw new NotInSchemaException(owner + "." + tag);
+                in.skipUnknown(owner + "." + tag, isOfClass && !tag.equals(MessageWriter.REFERENCE));
             }
         }
+        in.member = outer;
     }
 
-    static void run(Consumer<StoredMember> action, StoredMember member) {
+    static void run(Action action, StoredMember member) {
         try {
             action.accept(member);
         } catch (UnfitValueException unfit) {

@@ -87,7 +87,7 @@ public final class MessageStreams {
         Output output = kept == null ? new Output() : kept;
         content.accept(output.generator);
         byte[] message = output.take();
-        if (++output.uses < MAX_USES) {
+        if (message.length <= MAX_KEPT_BYTES && ++output.uses < MAX_USES) {
             OUTPUTS.setRelease(place, output);
         }
         return message;

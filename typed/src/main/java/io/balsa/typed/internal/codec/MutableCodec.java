@@ -1,9 +1,13 @@
 package io.balsa.typed.internal.codec;
 
+import java.util.function.Predicate;
 import tools.jackson.core.JsonToken;
 
 /** A type whose objects change. A snapshot keeps a shared one shared, and a final field's object is refilled. */
 abstract class MutableCodec extends Codec {
+    /** Whether it is linked in this build; null until known. Threads that race compute the same. */
+    private volatile Boolean mayBeLinked;
+
     MutableCodec(String name) {
         super(name);
     }
@@ -22,9 +26,36 @@ abstract class MutableCodec extends Codec {
      */
     abstract Object getContent(Object target, ValueReader in);
 
-    /** False for an object that never changes, so that sharing it has no effect. */
+    /** Notes how to take back a refill of the object. */
+    abstract void saveContent(Object value, UndoLog undo);
+
+    @Override
     boolean isMutable(Object value) {
         return true;
+    }
+
+    @Override
+    boolean is(Content content) {
+        return content == Content.MUTABLE_OBJECTS;
+    }
+
+    /**
+     * Whether the type can lead back to itself. A collection or array counts only if it can do so without a class.
+     * Each cycle of values has a mutable object, and so a linked one.
+     */
+    final boolean isLinked(Predicate<SchemaLine> schema) {
+        Boolean known = mayBeLinked;
+        if (known == null) {
+            known = leadsToItself(_ -> true);
+            mayBeLinked = known;
+        }
+        return known && leadsToItself(schema);
+    }
+
+    private boolean leadsToItself(Predicate<SchemaLine> schema) {
+        return reaches(
+                it -> it.isIn(schema) && (this instanceof ClassCodec || !(it.codec() instanceof ClassCodec)),
+                this::equals);
     }
 
     /**
@@ -32,11 +63,15 @@ abstract class MutableCodec extends Codec {
      */
     @Override
     final void put(Object value, ValueWriter out) {
-        if (out.wroteReference(value)) {
+        if (!(out instanceof SnapshotWriter snapshot)) {
+            putContent(value, null, out);
             return;
         }
-        ValueWriter.FinalField field = out.takeAwaited(value);
-        out.number(value, out.isSnapshot() && isMutable(value));
+        if (snapshot.wroteReference(value)) {
+            return;
+        }
+        SnapshotWriter.FinalField field = snapshot.takeAwaited(value);
+        snapshot.number(value, this);
         if (field == null) {
             putContent(value, null, out);
             return;
@@ -49,14 +84,17 @@ abstract class MutableCodec extends Codec {
 
     @Override
     final Object get(ValueReader in) {
-        if (in.isAtReference()) {
-            return in.reference();
+        if (!(in instanceof SnapshotReader snapshot)) {
+            return getContent(null, in);
         }
-        if (!in.isSnapshot() || !in.from.hasToken(JsonToken.START_OBJECT)) {
+        if (snapshot.isAtReference()) {
+            return snapshot.reference();
+        }
+        if (!in.from.hasToken(JsonToken.START_OBJECT)) {
             return getContent(null, in);
         }
         String tag = in.next(JsonToken.PROPERTY_NAME).currentName();
-        Object target = in.finalField(in.next(JsonToken.VALUE_NUMBER_INT).getIntValue(), tag);
+        Object target = snapshot.finalField(in.next(JsonToken.VALUE_NUMBER_INT).getIntValue(), tag);
         in.next(JsonToken.PROPERTY_NAME);
         in.next();
         Object value = getContent(target, in);
@@ -69,23 +107,27 @@ abstract class MutableCodec extends Codec {
             throw new UnfitValueException(
                     "a final field must get its object from the constructor without parameters; remove 'final'");
         }
-        if (!out.wroteReference(value)) {
-            out.takeAwaited(value);
-            out.enter();
-            out.number(value, out.isSnapshot() && isMutable(value));
-            putContent(value, initial, out);
-            out.leave();
+        if (out instanceof SnapshotWriter snapshot) {
+            if (snapshot.wroteReference(value)) {
+                return;
+            }
+            snapshot.takeAwaited(value);
+            snapshot.number(value, this);
         }
+        out.enter(value);
+        putContent(value, initial, out);
+        out.leave();
     }
 
     /** Refills the object of a final field with the value that begins at the current token. */
     @SuppressWarnings("ReferenceEquality") // An earlier member must have refilled this very object.
     final void readFinal(Object target, ValueReader in) {
-        if (!in.isAtReference()) {
-            in.enter();
-            getContent(target, in);
-            in.leave();
-        } else if (in.reference() != target) {
+        in.enter();
+        Object read = in instanceof SnapshotReader snapshot && snapshot.isAtReference()
+                ? snapshot.reference()
+                : getContent(target, in);
+        in.leave();
+        if (read != target) {
             throw new UnfitValueException("it shares its object with another field; remove 'final'");
         }
     }

@@ -38,8 +38,21 @@ final class OptionalCodec extends Codec {
     }
 
     @Override
+    long hash(Object value, ContentDigest digest) {
+        return ContentDigest.mix(0, digest.of(((Optional<?>) value).orElse(null), element));
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        return isAbsent(value) ? 0 : 16;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // A converted value is the same object unless it has changed.
     Object convert(Object value, Conversion conversion) {
-        return ((Optional<?>) value).map(present -> conversion.apply(present, element));
+        Object present = ((Optional<?>) value).orElse(null);
+        Object converted = conversion.apply(present, element);
+        return converted == present ? value : Optional.of(converted);
     }
 
     @Override

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import tools.jackson.core.JsonToken;
 
 /**
- * A record, which its canonical constructor makes again. A snapshot repeats one that is held twice. The exception is a
- * record whose constructor copies a mutable component: it gets an ID, and is wrapped in a map to show that.
+ * A record, which its canonical constructor makes again. A snapshot repeats a small one that is held twice. The
+ * exception is a record whose constructor copies a mutable component: it gets an ID, and is wrapped in a map.
  */
 public final class RecordCodec extends Codec {
     private static final int MAX_SAMPLE_ATTEMPTS = 200;
@@ -36,6 +36,21 @@ public final class RecordCodec extends Codec {
         return members.components();
     }
 
+    @Override
+    List<StoredMember> members() {
+        return members.all();
+    }
+
+    @Override
+    long hash(Object value, ContentDigest digest) {
+        return members.hash(value, digest);
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        return members.heapBytes();
+    }
+
     private Object create(Object[] arguments) {
         return TypeWalk.construct(name(), constructor, arguments);
     }
@@ -52,26 +67,38 @@ public final class RecordCodec extends Codec {
 
     @Override
     void put(Object value, ValueWriter out) {
-        if (out.wroteReference(value)) {
-            return;
+        MemberList.Action write = member -> member.codec().write(member.in(value), out);
+        switch (out) {
+            case MessageWriter message -> {
+                copiedMembers(value, out);
+                MemberList.writeByName(
+                        members.all(), message, member -> member.codec().isAbsent(member.in(value)), write);
+            }
+            case SnapshotWriter snapshot -> {
+                if (!snapshot.wroteReference(value)) {
+                    putByPosition(value, snapshot, write);
+                }
+            }
         }
+    }
+
+    private void putByPosition(Object value, SnapshotWriter out, MemberList.Action write) {
+        List<StoredMember> order = out.layoutOf(members).order();
         List<StoredMember> copied = copiedMembers(value, out);
         if (copied.isEmpty()) {
-            members.write(out, member -> member.codec().isAbsent(member.in(value)), member -> member.codec()
-                    .write(member.in(value), out));
+            MemberList.writeByPosition(order, out, write);
             return;
         }
-        out.number(value, true);
         // Within a cycle, the record would be needed before its constructor can run.
-        Integer id = out.forbidReferencesTo(value);
+        int id = out.reserveId(value);
         out.to.writeStartObject().writeName("");
-        members.write(out, _ -> false, member -> {
+        MemberList.writeByPosition(order, out, member -> {
             Object held = member.in(value);
             boolean isCopied = copied.contains(member);
             if (isCopied && out.hasWritten(held)) {
-                throw ValueWriter.sharedWithCopy();
+                throw SnapshotWriter.sharedWithCopy();
             }
-            member.codec().write(held, out);
+            write.accept(member);
             if (isCopied) {
                 out.forbidReferencesTo(held);
             }
@@ -97,12 +124,12 @@ public final class RecordCodec extends Codec {
             if (held == copy || !out.schema.test(member.line())) {
                 continue;
             }
-            if (!Objects.deepEquals(held, copy) && !hasSameContent(held, copy, member.codec(), out)) {
+            if (!Objects.deepEquals(held, copy) && !out.haveSameContent(held, copy, member.codec())) {
                 throw new UnfitValueException("the constructor changes it again whenever the record is read; do"
                                 + " that in a static method instead")
                         .in(member.path());
             }
-            if (out.isSnapshot() && member.codec() instanceof MutableCodec codec && codec.isMutable(held)) {
+            if (out instanceof SnapshotWriter && member.codec().isMutable(held)) {
                 copied = new ArrayList<>(copied);
                 copied.add(member);
             }
@@ -110,18 +137,13 @@ public final class RecordCodec extends Codec {
         return copied;
     }
 
-    /** Queues and most classes have no {@code equals}. */
-    private static boolean hasSameContent(Object one, Object other, Codec codec, ValueWriter out) {
-        return Objects.deepEquals(out.sortKeyOf(one, codec, 1), out.sortKeyOf(other, codec, 1));
-    }
-
     @Override
     Object get(ValueReader in) {
-        if (in.isAtReference()) {
-            return in.reference();
-        }
-        if (!in.isSnapshot() || !in.from.hasToken(JsonToken.START_OBJECT)) {
+        if (!(in instanceof SnapshotReader snapshot) || in.from.hasToken(JsonToken.START_ARRAY)) {
             return getMembers(in);
+        }
+        if (snapshot.isAtReference()) {
+            return snapshot.reference();
         }
         int id = in.begin(null);
         in.next(JsonToken.PROPERTY_NAME);
@@ -134,26 +156,32 @@ public final class RecordCodec extends Codec {
     private Object getMembers(ValueReader in) {
         Object[] arguments = new Object[members.all().size()];
         for (StoredMember member : members.all()) {
-            arguments[member.position()] = member.codec().absent();
+            arguments[member.position()] = in.absent(member.codec());
         }
-        members.read(in, member -> arguments[member.position()] = member.codec().read(in));
+        MemberList.Action read =
+                member -> arguments[member.position()] = member.codec().read(in);
+        switch (in) {
+            case SnapshotReader snapshot ->
+                MemberList.readByPosition(snapshot.layoutOf(members).order(), snapshot, read);
+            case MessageReader message -> {
+                in.at(JsonToken.START_OBJECT);
+                in.next();
+                members.readByName(message, false, read);
+            }
+        }
         return create(arguments);
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // A converted value is the same object unless it has changed.
     Object convert(Object value, Conversion conversion) {
-        Object known = conversion.rebuiltRecords.get(value);
-        if (known != null) {
-            return known;
-        }
         Object[] arguments = new Object[members.all().size()];
         boolean hasChanged = false;
         for (StoredMember member : members.all()) {
             Object held = member.in(value);
-            boolean isKept = conversion.before.test(member.line()) && conversion.after.test(member.line());
+            boolean isKept = conversion.keeps(member.line());
             Object converted = isKept
-                    ? conversion.apply(held, member.codec())
+                    ? conversion.applyToMember(member, value)
                     : member.codec().absent();
             arguments[member.position()] = converted;
             hasChanged |= isKept ? converted != held : !member.codec().isAbsent(held);
@@ -161,17 +189,25 @@ public final class RecordCodec extends Codec {
         if (!hasChanged) {
             return value;
         }
+        if (conversion.isSurvey() && changesInPlace(conversion)) {
+            conversion.requireUndo();
+            return value;
+        }
         Object converted = create(arguments);
         for (StoredMember member : members.all()) {
-            Object copy = member.in(converted);
-            if (conversion.adds(member.line()) && !Objects.deepEquals(member.in(value), copy)) {
+            if (conversion.adds(member.line()) && !Objects.deepEquals(member.in(value), member.in(converted))) {
                 conversion.overwritten.add(member.path());
-            }
-            if (member.codec() instanceof MutableCodec codec && copy != null && codec.isMutable(copy)) {
-                conversion.rebuiltRecords.put(value, converted);
             }
         }
         return converted;
+    }
+
+    /** Whether the constructor will get a mutable object that the survey has left as it was. */
+    private boolean changesInPlace(Conversion conversion) {
+        return members.all().stream()
+                .anyMatch(member -> conversion.keeps(member.line())
+                        && member.codec().mayHold(Content.MUTABLE_OBJECTS)
+                        && conversion.affects(member.codec()));
     }
 
     /**
@@ -185,7 +221,7 @@ public final class RecordCodec extends Codec {
                 .filter(member -> !schema.test(member.line()))
                 .map(StoredMember::path)
                 .toList();
-        if (added.isEmpty() || !schema.test(components().getFirst().line())) {
+        if (added.isEmpty() || !schema.test(members.ownerLine())) {
             return;
         }
         RandomGenerator random = new SplittableRandom(0);

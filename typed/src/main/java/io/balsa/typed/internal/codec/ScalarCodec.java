@@ -1,5 +1,12 @@
 package io.balsa.typed.internal.codec;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -48,6 +55,43 @@ final class ScalarCodec<T> extends Codec {
     @Override
     Object read(ValueReader in) {
         return zero == null ? super.read(in) : get(in);
+    }
+
+    /** Only the instant of a {@link ZonedDateTime} counts, since a member's time zone data decides the rest. */
+    @Override
+    long hash(Object value, ContentDigest digest) {
+        return switch (value) {
+            case String text -> ContentDigest.ofText(text);
+            case Long number -> number;
+            case Integer number -> number;
+            case Boolean flag -> flag ? 1 : 0;
+            case Double number -> Double.doubleToLongBits(number);
+            case UUID id -> ContentDigest.mix(id.getMostSignificantBits(), id.getLeastSignificantBits());
+            case Instant time -> ContentDigest.mix(time.getEpochSecond(), time.getNano());
+            case ZonedDateTime time -> ContentDigest.mix(time.toEpochSecond(), time.getNano());
+            default -> ContentDigest.ofBytes(MessageStreams.write(to -> writer.accept(to, type.cast(value))));
+        };
+    }
+
+    @Override
+    long heapBytes(Object value) {
+        if (zero != null) {
+            return 0;
+        }
+        return switch (value) {
+            case String text -> 44 + text.length();
+            case Long _, Integer _, Double _, Boolean _ -> 16;
+            case ByteString bytes -> 44 + bytes.size();
+            case BigInteger number -> 56 + number.bitLength() / Byte.SIZE;
+            case BigDecimal number -> 40 + number.unscaledValue().bitLength() / Byte.SIZE;
+            case MessageLite message -> 48 + 3L * message.getSerializedSize();
+            default -> 40;
+        };
+    }
+
+    @Override
+    boolean mayBeLarge(Object value) {
+        return heapBytes(value) >= ContentDigest.LARGE_BYTES;
     }
 
     @Override

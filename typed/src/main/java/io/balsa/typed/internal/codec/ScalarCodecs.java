@@ -42,6 +42,9 @@ final class ScalarCodecs {
     /** Each pair shares a bucket of a small hash table, so that a command that depends on its order shows that. */
     private static final List<String> NAMES = List.of("ann", "dan", "bob", "mia", "eve", "max", "joe", "zoe");
 
+    /** Adding to a {@link BigDecimal} writes these zeros out. A decimal of IEEE 754 has at most 6,176. */
+    private static final int MAX_IMPLIED_ZEROS = 20_000;
+
     private static final Map<Class<?>, Codec> ALL = new HashMap<>();
 
     static {
@@ -134,12 +137,12 @@ final class ScalarCodecs {
         add(
                 ZoneId.class,
                 (to, it) -> to.writeString(it.getId()),
-                in -> ZoneId.of(readString(in)),
+                in -> in.isUntrusted() ? ZoneId.of(readString(in)) : TimeZones.zoneOf(readString(in)),
                 _ -> ZoneId.of("Europe/Paris"));
         add(
                 ZonedDateTime.class,
                 (to, it) -> to.writeString(it.toString()),
-                in -> ZonedDateTime.parse(readString(in)),
+                in -> in.isUntrusted() ? ZonedDateTime.parse(readString(in)) : TimeZones.timeOf(readString(in)),
                 random -> Instant.ofEpochSecond(few(random)).atZone(ZoneId.of("Europe/Paris")));
         numbers(
                 UUID.class,
@@ -269,9 +272,12 @@ final class ScalarCodecs {
         in.at(JsonToken.START_ARRAY);
         int scale = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
         in.next();
-        BigDecimal value = new BigDecimal(new BigInteger(readBytes(in)), scale);
+        BigInteger digits = new BigInteger(readBytes(in));
+        if (in.isUntrusted() && Math.abs((long) scale) > MAX_IMPLIED_ZEROS + digits.bitLength() / 3) {
+            throw new UnfitValueException("its exponent stands for more than " + MAX_IMPLIED_ZEROS + " zeros");
+        }
         in.next(JsonToken.END_ARRAY);
-        return value;
+        return new BigDecimal(digits, scale);
     }
 
     static byte[] readBytes(ValueReader in) {

@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import static io.balsa.typed.internal.codec.SchemaLine.FORMAT_2;
+
 import com.google.protobuf.MessageLite;
 import io.balsa.typed.Retired;
 import io.balsa.typed.StoredAs;
@@ -17,25 +19,58 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.io.SerializedString;
 
 /**
- * Walks over declared types once. It makes their codecs and the lines of their schema, and throws an {@link
- * UnfitValueException} for a type that would not come back exactly. Not thread-safe.
+ * Walks over declared types once. It makes their codecs and the lines of their schema, and collects the problems of
+ * those that would not come back exactly. Not thread-safe.
  */
 public final class TypeWalk {
     /** Only a generic type that passes ever longer arguments to itself has a longer name. */
     private static final int MAX_NAME_CHARS = 1_000;
 
+    /**
+     * Why no group may adopt a line. One that has it already must still start, since its data has no other way out.
+     *
+     * @param text names the type or field, the cause and the remedy
+     */
+    public record Objection(SchemaLine line, String text) {}
+
+    private final boolean storesDelegates;
     private final Map<TypeUse, Codec> codecs = new HashMap<>();
-    private final Map<String, SchemaLine> lines = new HashMap<>();
+    private final Map<String, SchemaLine> lines = new HashMap<>(Map.of(FORMAT_2.text(), FORMAT_2));
     private final Map<String, Class<?>> owners = new HashMap<>();
     private final List<ClassCodec> classes = new ArrayList<>();
+    private final Map<String, UnfitValueException> problems = new LinkedHashMap<>();
+    private final List<Objection> objections = new ArrayList<>();
+
+    /** The classes and records that lack a member, because of its problem. */
+    private final Set<Codec> incomplete = new HashSet<>();
+
+    /** Whether the types have no end, so that the walk must. */
+    private boolean isEndless;
+
+    /**
+     * @param storesDelegates whether it stores the data that a compiler keeps in fields of its own, as Kotlin's does
+     *     for {@code by}. Otherwise each such field is an objection
+     */
+    public TypeWalk(boolean storesDelegates) {
+        this.storesDelegates = storesDelegates;
+    }
+
+    /** The codec of one of Balsa's own types. */
+    public static Codec codecOf(Class<?> type) {
+        return new TypeWalk(true).of(TypeUse.of(type));
+    }
 
     public SchemaLine line(String text) {
         return lines.computeIfAbsent(text, _ -> new SchemaLine(lines.size(), text));
@@ -50,9 +85,42 @@ public final class TypeWalk {
         return ofClass(TypeUse.of(type), factory, false);
     }
 
-    /** Checks the objects that the constructors make. Call it once all codecs exist. */
-    public void finish() {
-        classes.forEach(ClassCodec::requireInitialFits);
+    /** Runs a part of the walk, and notes its problem. The result is empty if it has one. */
+    public <T> Optional<T> attempt(String subject, Supplier<T> part) {
+        try {
+            return Optional.of(part.get());
+        } catch (UnfitValueException unfit) {
+            UnfitValueException named = unfit.in(subject);
+            if (isEndless) {
+                throw named;
+            }
+            problems.putIfAbsent(named.getMessage(), named);
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Checks the objects that the constructors make. Call it once all codecs exist.
+     *
+     * @throws UnfitValueException with all problems, one per line
+     */
+    public List<Objection> finish() {
+        for (ClassCodec codec : classes) {
+            for (StoredMember member : codec.members()) {
+                Codec type = member.codec();
+                if (!incomplete.contains(type) && !type.reaches(_ -> true, incomplete::contains)) {
+                    attempt(member.path(), () -> codec.initialHeapBytes(List.of(member)));
+                }
+            }
+        }
+        if (problems.isEmpty()) {
+            classes.forEach(codec -> attempt(codec.name(), codec::measureInitial));
+        }
+        if (!problems.isEmpty()) {
+            Throwable cause = problems.values().iterator().next().getCause();
+            throw new UnfitValueException(String.join("\n", problems.keySet()), cause, true);
+        }
+        return List.copyOf(objections);
     }
 
     public Codec of(TypeUse type) {
@@ -83,29 +151,44 @@ public final class TypeWalk {
         } else if (Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw)) {
             return ofCollection(type);
         } else if (isOfJdk(raw)) {
-            throw new UnfitValueException(raw.getName()
-                    + " is not supported; use a record, a sealed type or a plain value, or"
-                    + " make the field static or transient");
+            throw new UnfitValueException(raw.getName() + " is not supported; use a record, a sealed type or a plain"
+                    + " value. Only a field that holds no data, such as a logger, may be transient");
         } else if (MessageLite.class.isAssignableFrom(raw) && !Modifier.isAbstract(raw.getModifiers())) {
             return ScalarCodecs.ofMessage(raw);
         } else if (type.isChoice()) {
             return ofChoice(type);
         } else if (raw.isRecord()) {
-            return ofRecord(type);
-        } else if (!Modifier.isFinal(raw.getModifiers())) {
+            return withSingleton(type, ofRecord(type));
+        } else if (Modifier.isAbstract(raw.getModifiers())) {
             throw new UnfitValueException(
-                    raw.getSimpleName() + " may have unknown subclasses; make it final, or abstract and sealed");
+                    raw.getSimpleName() + " may have unknown subclasses; make it sealed, or declare the subclass");
         }
         Constructor<?> constructor = Arrays.stream(raw.getDeclaredConstructors())
                 .filter(candidate -> candidate.getParameterCount() == 0)
                 .findFirst()
                 .orElseThrow(() -> new UnfitValueException(raw.getSimpleName()
-                        + " must be a record, or a static class with a constructor without parameters"));
+                        + " must be a record, or a static class with a constructor without parameters"
+                        + adviceForKotlin(raw)));
         open(constructor, raw);
-        return ofClass(
+        return withSingleton(
                 type,
-                () -> construct(raw.getSimpleName(), constructor, new Object[0]),
-                raw.getDeclaredConstructors().length > 1);
+                ofClass(
+                        type,
+                        () -> construct(raw.getSimpleName(), constructor, new Object[0]),
+                        raw.getDeclaredConstructors().length > 1));
+    }
+
+    /** Completes a message which asks for a record. */
+    public static String adviceForKotlin(Class<?> type) {
+        boolean isKotlin = Arrays.stream(type.getAnnotations())
+                .anyMatch(it -> it.annotationType().getName().equals("kotlin.Metadata"));
+        return isKotlin ? ". In Kotlin, a record is a data class with @JvmRecord" : "";
+    }
+
+    private Codec withSingleton(TypeUse type, Codec plain) {
+        Codec codec = plain.members().isEmpty() ? SingletonCodec.around(plain, type.raw()) : plain;
+        codecs.put(type, codec);
+        return codec;
     }
 
     private Codec ofCollection(TypeUse type) {
@@ -135,13 +218,22 @@ public final class TypeWalk {
     private Codec ofChoice(TypeUse type) {
         VariantCodec codec = new VariantCodec(nameOf(type), false);
         codecs.put(type, codec);
-        codec.define(type.leaves().stream()
-                .map(leaf -> {
-                    String tag = storedName(leaf.raw(), leaf.raw().getSimpleName());
-                    SchemaLine line = line(codec.name() + " permits " + tag);
-                    return new Variant(leaf.raw(), tag, new Component(line, of(leaf), isRetired(leaf.raw())));
-                })
-                .toList());
+        List<Variant> subtypes = new ArrayList<>();
+        for (TypeUse leaf : type.leaves()) {
+            String tag = storedName(leaf.raw(), leaf.raw().getSimpleName());
+            SchemaLine line = line(codec.name() + " permits " + tag);
+            Optional<Codec> ofLeaf = attempt(codec.name(), () -> of(leaf));
+            ofLeaf.ifPresentOrElse(
+                    it -> subtypes.add(new Variant(leaf.raw(), tag, new Component(line, it, isRetired(leaf.raw())))),
+                    () -> incomplete.add(codec));
+            if (ofLeaf.orElse(null) instanceof ClassCodec && SingletonCodec.hasOnlyStaticInstances(leaf.raw())) {
+                objections.add(new Objection(
+                        line,
+                        tag + ": a restore would make a second instance of this singleton; use an enum or a record,"
+                                + " or give it an equals method"));
+            }
+        }
+        codec.define(subtypes);
         return codec;
     }
 
@@ -155,43 +247,86 @@ public final class TypeWalk {
         codecs.put(type, codec);
         List<StoredMember> members = new ArrayList<>();
         for (RecordComponent component : components) {
-            members.add(member(codec, type, raw.getDeclaredField(component.getName()), members.size()));
+            Field field = raw.getDeclaredField(component.getName());
+            addMember(codec, type, field, members, _ -> {});
         }
         codec.define(new MemberList(codec.name(), line("record " + codec.name()), members));
         return codec;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Sharing is a matter of identity.
     private ClassCodec ofClass(TypeUse type, Supplier<?> factory, boolean hasOtherConstructors) {
-        ClassCodec codec = new ClassCodec(nameOf(type), type.raw(), factory, hasOtherConstructors);
+        String name = nameOf(type);
+        List<Class<?>> levels = Stream.<Class<?>>iterate(type.raw(), it -> it != Object.class, Class::getSuperclass)
+                .toList();
+        levels.stream().filter(TypeWalk::isOfJdk).findFirst().ifPresent(ofJdk -> {
+            throw new UnfitValueException(name + " extends " + ofJdk.getName() + "; hold that in a field instead");
+        });
+        Object other = factory.get();
+        if (other == factory.get()) {
+            throw new UnfitValueException("the supplier of " + name + " must return a new object at each call");
+        }
+        ClassCodec codec = new ClassCodec(name, type.raw(), factory, hasOtherConstructors);
         codecs.put(type, codec);
         classes.add(codec);
+        SchemaLine line = line("class " + name);
         List<StoredMember> members = new ArrayList<>();
-        for (Class<?> level = type.raw(); level != Object.class; level = level.getSuperclass()) {
-            if (isOfJdk(level)) {
-                throw new UnfitValueException(
-                        codec.name() + " extends " + level.getName() + "; hold that in a field instead");
-            }
+        for (Class<?> level : levels) {
             for (Field field : level.getDeclaredFields()) {
-                if (isStored(field)) {
-                    members.add(member(codec, type.as(level), field, members.size()));
+                if (isStored(field) || (isDelegate(field) && storesDelegates)) {
+                    addMember(codec, type.as(level), field, members, member -> checkFinal(codec, member, other));
+                } else if (isDelegate(field)) {
+                    objections.add(new Objection(
+                            line,
+                            name + "." + field.getName() + ": a snapshot can't hold this delegate; keep it in a"
+                                    + " property of a supported type, or make that property transient"));
                 }
             }
         }
-        codec.define(new MemberList(codec.name(), line("class " + codec.name()), members));
+        codec.define(new MemberList(name, line, members));
         return codec;
     }
 
-    private StoredMember member(Codec owner, TypeUse declaring, Field field, int position) {
-        String tag = storedName(field, field.getName());
-        String path = owner.name() + "." + tag;
-        try {
+    /** @param other a second object of the class */
+    @SuppressWarnings("ReferenceEquality") // Sharing is a matter of identity.
+    private void checkFinal(ClassCodec owner, StoredMember member, Object other) {
+        if (!member.isFinal()) {
+            return;
+        }
+        if (!(member.codec() instanceof MutableCodec codec)) {
+            throw new UnfitValueException("a restore can't set a final "
+                    + member.codec().name() + "; remove 'final', or make " + owner.name() + " a record"
+                    + adviceForKotlin(other.getClass()));
+        }
+        Object held = member.in(other);
+        if (held != null && held == owner.initialValueOf(member) && codec.isMutable(held)) {
+            throw new UnfitValueException(
+                    "all objects of " + owner.name() + " share it; let the constructor create it");
+        }
+        if (held != null && codec instanceof CollectionCodec collection) {
+            collection.noteInitial(held);
+        }
+        if (held instanceof LinkedHashMap<?, ?> map && CollectionChecks.isInAccessOrder(map)) {
+            objections.add(new Objection(member.line(), member.path() + ": " + CollectionChecks.ACCESS_ORDER));
+        }
+    }
+
+    private void addMember(
+            Codec owner, TypeUse declaring, Field field, List<StoredMember> members, MemberList.Action check) {
+        SerializedString tag = new SerializedString(storedName(field, field.getName()));
+        String path = owner.name() + "." + tag.getValue();
+        Supplier<StoredMember> walk = () -> {
+            if (members.stream().anyMatch(earlier -> earlier.tag().equals(tag))) {
+                throw new UnfitValueException("two fields have this name; give one @StoredAs");
+            }
             open(field, declaring.raw());
             Codec codec = of(declaring.resolve(field.getGenericType()));
             SchemaLine line = line(path + ": " + codec.name());
-            return new StoredMember(new SerializedString(tag), path, field, position, line, codec, isRetired(field));
-        } catch (UnfitValueException unfit) {
-            throw unfit.in(path);
-        }
+            StoredMember member = new StoredMember(tag, path, field, members.size(), line, codec, isRetired(field));
+            check.accept(member);
+            return member;
+        };
+        attempt(path, walk).ifPresentOrElse(members::add, () -> incomplete.add(owner));
     }
 
     /** The name of a type of the application. It has no package, so that a class can move. */
@@ -210,6 +345,7 @@ public final class TypeWalk {
                         argument.raw() == Object.class ? "?" : of(argument).name())
                 .collect(Collectors.joining(", ", name + "<", ">"));
         if (generic.length() > MAX_NAME_CHARS) {
+            isEndless = true;
             throw new UnfitValueException(name + " contains itself with ever longer type arguments");
         }
         return generic;
@@ -226,6 +362,22 @@ public final class TypeWalk {
 
     static boolean isStored(Field field) {
         return !field.isSynthetic() && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
+    }
+
+    /** The other fields of a compiler hold an enclosing object or a captured variable. */
+    private static boolean isDelegate(Field field) {
+        return field.isSynthetic()
+                && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                && !field.getName().matches("(this|val)\\$.*");
+    }
+
+    /** Whether a class of the application overrides {@code equals}, and so {@code hashCode}. */
+    static boolean hasOwnEquality(Class<?> type) {
+        try {
+            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("every class has equals", e);
+        }
     }
 
     static boolean isOfJdk(Class<?> type) {

@@ -15,6 +15,11 @@ public final class UnfitValueException extends IllegalArgumentException {
         this.namesMember = namesMember;
     }
 
+    static UnfitValueException ofSubclass(Object value, String declared) {
+        return new UnfitValueException("it holds a " + value.getClass().getName() + ", which is a subclass of "
+                + declared + "; declare a sealed type that permits each class");
+    }
+
     /** Names the member that has the value, unless a member within it was named already. */
     public UnfitValueException in(String member) {
         return namesMember ? this : new UnfitValueException(member + ": " + getMessage(), getCause(), true);

@@ -1,221 +1,154 @@
 package io.balsa.typed.internal.codec;
 
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.dataformat.cbor.CBORParser;
 
-/** The state of reading one message or snapshot. Not thread-safe. */
-public final class ValueReader {
-    /** Leaves a state space to store a command's values below its own levels. */
-    private static final int MAX_REQUEST_DEPTH = 400;
-
-    /** The most that constructors may allocate for a client's message, measured in the bytes of a snapshot. */
-    private static final long MAX_CONSTRUCTED_BYTES = 8 << 20;
+/** The state of reading one value with all that it holds. Not thread-safe. */
+public abstract sealed class ValueReader permits MessageReader, SnapshotReader {
+    static final int NO_TAG = -1;
 
     final JsonParser from;
 
     /** The members, constants and subtypes that may occur. */
     final Predicate<SchemaLine> schema;
 
-    final boolean skipsUnknownMembers;
+    /** The innermost member whose value is being read; null outside any. */
+    StoredMember member;
 
-    /** The objects so far, by their IDs; null in a message. */
-    private final List<Object> objects;
-
-    /** The IDs of those whose content is being read; null in a message. */
-    private final BitSet unfinished;
-
-    // Null in a message.
-    private final Map<MemberList, List<StoredMember>> orders;
-    private final Map<Class<?>, MemberList> membersByClass;
-
-    private final List<Runnable> afterOwner = new ArrayList<>();
-    private final List<Runnable> afterAll = new ArrayList<>();
-
-    /** Whether the bytes come from a client. Its limits don't apply to the log, which every build must read. */
-    private boolean isUntrusted;
-
-    private long constructedBytes;
     private final int maxDepth;
     private int depth;
-    private long cycles;
 
-    private ValueReader(
-            JsonParser from, Predicate<SchemaLine> schema, boolean skipsUnknown, List<Object> objects, int maxDepth) {
+    /** See {@link #unfinishedUses()}. */
+    private long unfinishedUses;
+
+    /** The collections that are checked, and filled again if necessary, once all is read. */
+    private final List<Refill> provisional = new ArrayList<>();
+
+    /** Those among them that are not filled until their owner has its other fields. */
+    private final List<Refill> waitingForOwner = new ArrayList<>();
+
+    ValueReader(JsonParser from, Predicate<SchemaLine> schema, int maxDepth) {
         this.from = from;
         this.schema = schema;
-        this.skipsUnknownMembers = skipsUnknown;
-        this.objects = objects;
-        this.unfinished = objects == null ? null : new BitSet();
-        this.orders = objects == null ? null : new HashMap<>();
-        this.membersByClass = objects == null ? null : new HashMap<>();
         this.maxDepth = maxDepth;
     }
 
-    /** For a command or a query. */
-    public static ValueReader ofRequest(JsonParser from, Predicate<SchemaLine> schema) {
-        return new ValueReader(from, schema, false, null, MAX_REQUEST_DEPTH);
-    }
+    /** Reads the value that begins at the current token, which is not null, at the current depth. */
+    abstract Object get(Codec codec);
 
-    /** Like {@link #ofRequest}, but refuses what would cost far more time or heap than its size suggests. */
-    public static ValueReader ofClient(JsonParser from) {
-        ValueReader in = ofRequest(from, _ -> true);
-        in.isUntrusted = true;
-        return in;
-    }
-
-    boolean isUntrusted() {
-        return isUntrusted;
-    }
-
-    /** Counts an object that is about to be constructed. */
-    void charge(long bytes) {
-        constructedBytes += bytes;
-        if (isUntrusted && constructedBytes > MAX_CONSTRUCTED_BYTES) {
-            throw new UnfitValueException("it has too many objects; send fewer in one call");
-        }
-    }
-
-    List<StoredMember> orderOf(MemberList members) {
-        return orders.computeIfAbsent(members, it -> it.orderIn(schema));
-    }
-
-    /** For a result, to which a newer build may have added members. */
-    public static ValueReader ofResult(JsonParser from) {
-        return new ValueReader(from, _ -> true, true, null, Cbor.MAX_DEPTH);
-    }
-
-    public static ValueReader ofSnapshot(JsonParser from, Predicate<SchemaLine> schema) {
-        return new ValueReader(from, schema, false, new ArrayList<>(), Cbor.MAX_DEPTH);
-    }
-
-    boolean isSnapshot() {
-        return objects != null;
-    }
-
-    /** Moves to the next token. Balsa writes no tags, some of which let a few bytes stand for a large value. */
+    /** Moves to the next token. */
     public JsonToken next() {
         JsonToken token = from.nextToken();
-        if (token == null || ((CBORParser) from).getCurrentTag() != -1) {
-            throw new UnfitValueException(token == null ? "the bytes end too early" : "the bytes have a CBOR tag");
+        if (token == null) {
+            throw new UnfitValueException("the bytes end too early");
         }
         return token;
     }
 
     /** Moves to the next token, which must be of this kind. */
-    public JsonParser next(JsonToken expected) {
+    public final JsonParser next(JsonToken expected) {
         next();
         return at(expected);
     }
 
     /** Requires the current token to be of this kind. */
-    public JsonParser at(JsonToken expected) {
+    public final JsonParser at(JsonToken expected) {
         if (!from.hasToken(expected)) {
             throw new UnfitValueException("expected " + expected + ", but found " + from.currentToken());
         }
         return from;
     }
 
+    /** The CBOR tag of the current token, or {@link #NO_TAG}. */
+    final int tag() {
+        return ((CBORParser) from).getCurrentTag();
+    }
+
     /** Moves to the next element of an array, and returns false at its end. */
-    boolean nextElement() {
+    final boolean nextElement() {
         return next() != JsonToken.END_ARRAY;
     }
 
-    void enter() {
+    /** Whether the bytes come from a client. Its limits don't apply to the log, which every build must read. */
+    boolean isUntrusted() {
+        return false;
+    }
+
+    /** The value of a member that the bytes lack. */
+    Object absent(Codec codec) {
+        return codec.absent();
+    }
+
+    final void enter() {
         if (++depth > maxDepth) {
             throw ValueWriter.tooDeep(maxDepth);
         }
     }
 
-    void leave() {
+    final void leave() {
         depth--;
     }
 
-    boolean isAtReference() {
-        return objects != null && from.hasToken(JsonToken.VALUE_NUMBER_INT);
-    }
-
-    Object reference() {
-        int id = from.getIntValue();
-        if (unfinished.get(id) || cycles > 0) {
-            cycles++;
-        }
-        return objects.get(id);
-    }
-
-    /** How many references so far may lead to an object that is still being read, if only through others. */
-    long cycles() {
-        return cycles;
-    }
-
-    /** Gives the next ID to an object whose content follows. It is null if the content must be read first. */
+    /** In a snapshot, gives the next ID to an object whose content follows. It is null if that must be read first. */
     int begin(Object value) {
-        if (objects == null) {
-            return 0;
-        }
-        objects.add(value);
-        unfinished.set(objects.size() - 1);
-        return objects.size() - 1;
+        return 0;
     }
 
+    /** Returns the object that {@link #begin} has numbered, now that it is read. */
     Object end(int id, Object value) {
-        if (objects != null) {
-            objects.set(id, value);
-            unfinished.clear(id);
-        }
         return value;
     }
 
-    /** Reads the members of an object of a class, and then fills the collections that have waited for them. */
-    void readOwner(Object owner, MemberList members, Runnable content) {
-        if (objects != null) {
-            membersByClass.putIfAbsent(owner.getClass(), members);
+    /** Grows with each value that may still change, so a key is finished if it has not grown while that was read. */
+    final long unfinishedUses() {
+        return unfinishedUses;
+    }
+
+    /** Notes a value that was read before. Once any was unfinished, each may lead to that one. */
+    final void noteUse(boolean isUnfinished) {
+        if (isUnfinished || unfinishedUses > 0) {
+            unfinishedUses++;
         }
-        int first = afterOwner.size();
-        content.run();
-        if (afterOwner.size() > first) {
-            List<Runnable> own = afterOwner.subList(first, afterOwner.size());
-            if (own.size() > 1) {
-                // The order of one may depend on the content of another.
-                own.forEach(ValueReader::attempt);
-            }
-            own.forEach(Runnable::run);
+    }
+
+    /**
+     * Fills a collection whose keys or comparator may depend on something that is still missing. It is filled as early
+     * as makes sense, since the constructor of a record may look at it.
+     *
+     * @param readsOwner whether its comparator or eviction may read the other fields of its owner
+     */
+    final void fillProvisionally(Refill refill, boolean readsOwner) {
+        noteUse(true);
+        provisional.add(refill);
+        if (readsOwner) {
+            waitingForOwner.add(refill);
+        } else {
+            refill.attempt();
+        }
+    }
+
+    /** Returns the argument for {@link #endOwner}. */
+    final int beginOwner() {
+        return waitingForOwner.size();
+    }
+
+    /** Fills the collections that have waited for the members of an object of a class. */
+    final void endOwner(int firstWaiting) {
+        if (waitingForOwner.size() > firstWaiting) {
+            List<Refill> own = waitingForOwner.subList(firstWaiting, waitingForOwner.size());
+            Refill.attemptAll(own);
             own.clear();
         }
     }
 
-    /** Runs a filling that will be repeated. Its keys or its comparator may need something that is still missing. */
-    static void attempt(Runnable filling) {
-        try {
-            filling.run();
-        } catch (RuntimeException _) {
-            // The repetition reports what still fails.
-        }
-    }
-
-    /** The object of a final field whose owner is being read. Null if this build assigns that field. */
-    Object finalField(int ownerId, String tag) {
-        Object owner = objects.get(ownerId);
-        StoredMember member = membersByClass.get(owner.getClass()).named(tag);
-        return member.isFinal() ? member.in(owner) : null;
-    }
-
-    void afterOwner(Runnable filling) {
-        afterOwner.add(filling);
-    }
-
-    void afterAll(Runnable filling) {
-        afterAll.add(filling);
-    }
-
     /** Completes the values that were read. */
     public void finish() {
-        afterAll.forEach(Runnable::run);
+        if (!provisional.isEmpty()) {
+            Refill.completeAll(provisional);
+        }
     }
 }

@@ -1,155 +1,92 @@
 package io.balsa.typed.internal.codec;
 
-import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
 
-/** The state of writing one message or snapshot. Not thread-safe. */
-public final class ValueWriter {
-    /** Stands for the ID of an object that nothing else may refer to, since a restore replaces it by a copy. */
-    private static final Integer UNSHAREABLE = -1;
-
-    /**
-     * A final field whose owner is being written.
-     *
-     * @param initial what the constructor puts there
-     */
-    record FinalField(int ownerId, StoredMember member, Object initial) {}
+/** The state of writing one value with all that it holds. Not thread-safe. */
+abstract sealed class ValueWriter permits MessageWriter, SnapshotWriter {
+    /** This many of the last levels before the limit are remembered, to tell a cycle from a long chain. */
+    private static final int TRACED_LEVELS = 100;
 
     final JsonGenerator to;
 
     /** The members that are written, and the constants and subtypes that may occur. */
     final Predicate<SchemaLine> schema;
 
-    /** The mutable objects so far; null in a message. */
-    private final Map<Object, Integer> ids;
+    /** How many values enclose the current one. */
+    int depth;
 
-    /** By their objects, until those are written; null in a message. */
-    private final Map<Object, FinalField> awaited;
+    /** The depth from which the limit is counted. */
+    int floor;
 
-    /** Null in a message. */
-    private final Map<MemberList, List<StoredMember>> orders;
+    private final Object root;
+    private final Codec rootCodec;
 
-    private final boolean isSortKey;
+    // Each is null until its first use.
+    private ContentDigest settled;
+    private ContentDigest unsettled;
+    private Object[] deepest;
 
-    /** How many more objects of classes may be nested. Only a sort key is limited, since they may form cycles. */
-    private int objectsLeft = Integer.MAX_VALUE;
-
-    private int nextId;
-    private int depth;
-
-    private ValueWriter(JsonGenerator to, Predicate<SchemaLine> schema, Map<Object, Integer> ids, boolean isSortKey) {
+    /** @param settled the digest of the root; null if it has none yet */
+    ValueWriter(JsonGenerator to, Predicate<SchemaLine> schema, Object root, Codec rootCodec, ContentDigest settled) {
         this.to = to;
         this.schema = schema;
-        this.ids = ids;
-        this.awaited = ids == null ? null : new IdentityHashMap<>();
-        this.orders = ids == null ? null : new HashMap<>();
-        this.isSortKey = isSortKey;
+        this.root = root;
+        this.rootCodec = rootCodec;
+        this.settled = settled;
     }
 
-    public static ValueWriter ofMessage(JsonGenerator to) {
-        return new ValueWriter(to, _ -> true, null, false);
+    /** Writes a value that is not null, at the current depth. */
+    void put(Object value, Codec codec) {
+        codec.put(value, this);
     }
 
-    public static ValueWriter ofSnapshot(JsonGenerator to, Predicate<SchemaLine> schema) {
-        return new ValueWriter(to, schema, new IdentityHashMap<>(), false);
-    }
-
-    /** The bytes by which a key of a hash collection is sorted. */
-    byte[] sortKeyOf(Object key, Codec codec, int maxObjects) {
-        return MessageStreams.write(bytes -> {
-            ValueWriter out = new ValueWriter(bytes, schema, null, true);
-            out.depth = isSortKey ? depth : 0;
-            out.objectsLeft = isSortKey ? objectsLeft : maxObjects;
-            codec.write(key, out);
-        });
-    }
-
-    boolean isSnapshot() {
-        return ids != null;
-    }
-
-    List<StoredMember> orderOf(MemberList members) {
-        return orders.computeIfAbsent(members, it -> it.orderIn(schema));
-    }
-
-    /** Writes an object of a class. A sort key leaves out those that lie too deep. */
-    void writeObject(Runnable content) {
-        if (objectsLeft == 0) {
-            to.writeNull();
-            return;
+    /** The number by which a key of a hash collection is sorted. */
+    final long sortKeyOf(Object key, Codec codec) {
+        if (settled == null) {
+            settled = new ContentDigest(schema).settle(root, rootCodec);
         }
-        objectsLeft--;
-        content.run();
-        objectsLeft++;
+        return settled.of(key, codec);
     }
 
-    /** Notes the object of a final field, which an earlier member of its owner may lead to. */
-    void await(Object held, Object owner, StoredMember member, Object initial) {
-        if (hasWritten(held) || awaited.put(held, new FinalField(ids.get(owner), member, initial)) != null) {
-            throw new UnfitValueException(
-                    "a field of another object, or another final one, holds its object too; remove 'final'");
+    /** Compares two values that may have no {@code equals}, such as queues. */
+    final boolean haveSameContent(Object one, Object other, Codec codec) {
+        if (unsettled == null) {
+            unsettled = new ContentDigest(schema);
+        }
+        return unsettled.ofContent(one, codec) == unsettled.ofContent(other, codec);
+    }
+
+    final void enter(Object value) {
+        int left = Cbor.MAX_DEPTH - (++depth - floor);
+        if (left < TRACED_LEVELS) {
+            trace(value, left);
         }
     }
 
-    /** The final field that holds an object which is about to be written, or null. */
-    FinalField takeAwaited(Object held) {
-        return awaited == null || awaited.isEmpty() ? null : awaited.remove(held);
+    final void leave() {
+        depth--;
     }
 
-    void enter() {
-        if (++depth > Cbor.MAX_DEPTH) {
+    @SuppressWarnings("ReferenceEquality") // A cycle leads back to the same object.
+    private void trace(Object value, int left) {
+        if (deepest == null) {
+            deepest = new Object[TRACED_LEVELS];
+        }
+        if (left >= 0) {
+            deepest[left] = value;
+        } else if (Arrays.stream(deepest, 1, TRACED_LEVELS).anyMatch(enclosing -> enclosing == deepest[0])) {
+            throw new UnfitValueException("it contains itself. Only objects of classes can form a cycle, and only if"
+                    + " the group and the caller have this version of Balsa; refer to it by an ID instead");
+        } else {
             throw tooDeep(Cbor.MAX_DEPTH);
         }
     }
 
-    void leave() {
-        depth--;
-    }
-
     static UnfitValueException tooDeep(int maxDepth) {
         return new UnfitValueException("its values are nested more than " + maxDepth
-                + " levels deep; keep the nodes in a map, and refer to them by IDs");
-    }
-
-    boolean hasWritten(Object mutable) {
-        return ids != null && ids.containsKey(mutable);
-    }
-
-    /** Writes a reference if the snapshot has the object already. */
-    boolean wroteReference(Object mutable) {
-        Integer id = ids == null ? null : ids.get(mutable);
-        if (UNSHAREABLE.equals(id)) {
-            throw sharedWithCopy();
-        }
-        if (id != null) {
-            to.writeNumber(id);
-        }
-        return id != null;
-    }
-
-    static UnfitValueException sharedWithCopy() {
-        return new UnfitValueException(
-                "its object is shared with a record whose constructor copies it, so a restore would part the two");
-    }
-
-    /** Gives the next ID to an object whose content follows. One that can't change is written again instead. */
-    void number(Object value, boolean isMutable) {
-        if (ids != null && isMutable) {
-            ids.put(value, nextId);
-        }
-        nextId++;
-    }
-
-    /** Returns the ID that the object had. */
-    Integer forbidReferencesTo(Object mutable) {
-        return ids.replace(mutable, UNSHAREABLE);
-    }
-
-    void allowReferencesTo(Object mutable, Integer id) {
-        ids.put(mutable, id);
+                + " levels deep, or refer to each other in a chain of that length; keep the nodes in a map, and"
+                + " refer to them by IDs");
     }
 }

@@ -46,16 +46,48 @@ final class VariantCodec extends Codec {
 
     @Override
     public Stream<Class<?>> enumType() {
-        return isEnum
-                ? variants.stream().limit(1).map(it -> ((Enum<?>) it.key()).getDeclaringClass())
-                : Stream.empty();
+        return isEnum ? variants.stream().limit(1).map(it -> ((Enum<?>) it.key()).getDeclaringClass()) : Stream.empty();
+    }
+
+    /** The constants of an enum, or the subtypes. */
+    List<Variant> variants() {
+        return variants;
+    }
+
+    boolean isEnum() {
+        return isEnum;
     }
 
     private Variant variantOf(Object value) {
         if (isEnum) {
             return byKey.get(value);
         }
-        return byKey.get(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+        Variant variant =
+                byKey.get(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+        if (variant == null) {
+            throw UnfitValueException.ofSubclass(value, "a type that " + name() + " permits");
+        }
+        return variant;
+    }
+
+    @Override
+    long hash(Object value, ContentDigest digest) {
+        Variant variant = variantOf(value);
+        long ofTag = ContentDigest.ofText(variant.tag());
+        return isEnum
+                ? ofTag
+                : ContentDigest.mix(ofTag, digest.of(value, variant.component().codec()));
+    }
+
+    /** The codec of the subtype counts the value. */
+    @Override
+    long heapBytes(Object value) {
+        return 0;
+    }
+
+    @Override
+    boolean mayBeLarge(Object value) {
+        return false;
     }
 
     private NotInSchemaException notInSchema(String tag) {
@@ -72,7 +104,7 @@ final class VariantCodec extends Codec {
             out.to.writeString(variant.tag());
         } else {
             out.to.writeStartArray(null, 2).writeString(variant.tag());
-            variant.component().codec().put(value, out);
+            out.put(value, variant.component().codec());
             out.to.writeEndArray();
         }
     }
@@ -92,7 +124,7 @@ final class VariantCodec extends Codec {
             return variant.key();
         }
         in.next();
-        Object value = variant.component().codec().get(in);
+        Object value = in.get(variant.component().codec());
         in.next(JsonToken.END_ARRAY);
         return value;
     }
@@ -100,7 +132,7 @@ final class VariantCodec extends Codec {
     @Override
     Object convert(Object value, Conversion conversion) {
         Variant variant = variantOf(value);
-        if (!conversion.after.test(variant.component().line())) {
+        if (!conversion.allows(variant.component().line())) {
             throw notInSchema(variant.tag());
         }
         return isEnum
@@ -110,6 +142,9 @@ final class VariantCodec extends Codec {
 
     @Override
     Object sample(RandomGenerator random, int depth) {
+        if (random instanceof OrderLines.Probe(VariantCodec probed, Object constant) && probed.equals(this)) {
+            return constant;
+        }
         List<Variant> current =
                 variants.stream().filter(it -> !it.component().isRetired()).toList();
         if (current.isEmpty()) {

@@ -99,7 +99,7 @@ final class SchemaAdopter implements AutoCloseable {
     /** See {@link io.balsa.raft.internal.group.layer.StateLayer#admit}. */
     Optional<ClientResponse> admit(Supplier<byte[]> command) {
         if (!mustPrecede(command)) {
-            return Optional.empty();
+            return refusalOfNewGroup();
         }
         // Only a leader that has applied the whole log knows the group's schema. Any other member might be that leader
         // by the time that its node gets the command.
@@ -108,10 +108,18 @@ final class SchemaAdopter implements AutoCloseable {
         }
         turn.lock();
         try {
-            return !mustPrecede(command) || adopt() ? Optional.empty() : Optional.of(member.notLeader());
+            return !mustPrecede(command) || adopt() ? refusalOfNewGroup() : Optional.of(member.notLeader());
         } finally {
             turn.unlock();
         }
+    }
+
+    /** A group that can't adopt its first schema can run no command at all, so its callers learn the cause. */
+    private Optional<ClientResponse> refusalOfNewGroup() {
+        GroupSchema schema = progress.get().schema();
+        return obstacleAt(schema)
+                .filter(_ -> schema.isEmpty() && member.leads())
+                .map(known -> new ClientResponse.Invalid("no group can begin with this build: " + known.cause()));
     }
 
     private boolean mustPrecede(Supplier<byte[]> command) {

@@ -71,7 +71,7 @@ public final class TypedLayer<S> implements StateLayer {
     @Override
     public void validate(byte[] command) {
         try {
-            build.format().validateCommand(command);
+            build.format().validateCommand(command, progress.defaults());
         } catch (NotInSchemaException unknown) {
             throw new StateLayerException(
                     unknown.getMessage() + " is not in the schema of the build on " + memberName
@@ -96,7 +96,8 @@ public final class TypedLayer<S> implements StateLayer {
 
     @Override
     public Optional<String> failure() {
-        return Optional.ofNullable(adopter).flatMap(SchemaAdopter::warning);
+        return Optional.ofNullable(adopter).flatMap(SchemaAdopter::warning).or(() -> build.objectionTo(adopted())
+                .map(objection -> "has a type that no new group may have. " + objection));
     }
 
     @Override

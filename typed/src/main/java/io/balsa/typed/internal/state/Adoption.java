@@ -1,11 +1,11 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.codec.ChangedFields;
 import io.balsa.typed.internal.codec.Codec;
-import io.balsa.typed.internal.codec.TypeUse;
+import io.balsa.typed.internal.codec.MessageReader;
+import io.balsa.typed.internal.codec.MessageWriter;
 import io.balsa.typed.internal.codec.TypeWalk;
-import io.balsa.typed.internal.codec.ValueReader;
-import io.balsa.typed.internal.codec.ValueWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +25,8 @@ import tools.jackson.core.JsonParser;
  *
  * @param base the fingerprint of the schema that it replaces. On any other, it has no effect
  * @param initial the values of added fields by their classes, so that no later build's constructor changes a replay.
- *     The first adoption has the whole state, under {@link #WHOLE_STATE}
+ *     The first adoption has the whole state, under {@link #WHOLE_STATE}. In format 2, a field of a class that calls
+ *     carry also stands under its line; see {@link ChangedFields#initialValues}
  */
 record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
     static final String WHOLE_STATE = "";
@@ -33,7 +34,7 @@ record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
     /** In CBOR, the array {@code [version, null]}. The deflated record follows, since an initial state may be large. */
     private static final byte[] HEADER = {(byte) 0x82, CallFormat.VERSION, (byte) 0xF6};
 
-    private static final Codec CODEC = new TypeWalk().of(TypeUse.of(Adoption.class));
+    private static final Codec CODEC = TypeWalk.codecOf(Adoption.class);
 
     static boolean isIn(byte[] command) {
         return command.length > HEADER.length && Arrays.equals(command, 0, HEADER.length, HEADER, 0, HEADER.length);
@@ -43,7 +44,7 @@ record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(HEADER);
         try (OutputStream deflated = new DeflaterOutputStream(bytes)) {
-            Cbor.write(deflated, to -> CODEC.write(this, ValueWriter.ofMessage(to)));
+            Cbor.write(deflated, to -> MessageWriter.write(to, this, CODEC, MessageWriter.Kind.PLAIN));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -54,7 +55,7 @@ record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
         try (InputStream inflated = new InflaterInputStream(
                         new ByteArrayInputStream(command, HEADER.length, command.length - HEADER.length));
                 JsonParser from = Cbor.parser(inflated)) {
-            return (Adoption) CODEC.readNext(ValueReader.ofRequest(from, _ -> true));
+            return (Adoption) CODEC.readNext(MessageReader.ofCall(from, _ -> true, null, null));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

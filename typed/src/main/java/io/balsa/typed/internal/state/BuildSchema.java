@@ -7,18 +7,22 @@ import io.balsa.typed.Timed;
 import io.balsa.typed.internal.codec.ClassCodec;
 import io.balsa.typed.internal.codec.Codec;
 import io.balsa.typed.internal.codec.Codec.Component;
+import io.balsa.typed.internal.codec.OrderLines;
 import io.balsa.typed.internal.codec.RecordCodec;
 import io.balsa.typed.internal.codec.SchemaLine;
 import io.balsa.typed.internal.codec.TypeUse;
 import io.balsa.typed.internal.codec.TypeWalk;
+import io.balsa.typed.internal.codec.TypeWalk.Objection;
 import io.balsa.typed.internal.codec.UnfitValueException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,61 +46,86 @@ public final class BuildSchema<S> {
     /** All that can be reached from the state and the arguments of commands, retired or not. */
     private final Set<Component> stored;
 
+    /** The same for the arguments of commands and queries. */
+    private final Set<Component> sent;
+
     private final Map<String, SchemaLine> known;
+    private final OrderLines orders;
+    private final List<Objection> objections;
     private final GroupSchema offered;
     private final GroupSchema ofState;
 
-    /** @throws UnfitValueException if a type would not come back exactly */
+    private record Types(TypeWalk walk, ClassCodec state, List<CallType> calls, List<Objection> objections) {}
+
+    /** @throws UnfitValueException if a type would not come back exactly. It has one line per problem */
     public BuildSchema(Supplier<? extends S> newState, List<Class<?>> declaredCalls) {
         this.newState = newState;
         this.declaredCalls = declaredCalls;
         S sample = Objects.requireNonNull(newState.get(), "the supplier of the state returned null");
-        TypeWalk walk = new TypeWalk();
         stateType = sample.getClass();
-        state = walk.ofState(stateType, newState);
+        Types types = walk();
+        TypeWalk walk = types.walk();
+        state = types.state();
+        calls = types.calls();
+        objections = types.objections();
+        format = new CallFormat(calls);
         timed = walk.line(state.name() + " is timed");
-        calls = declaredCalls.stream()
+        sent = Codec.closureOf(
+                calls.stream().map(it -> new Component(null, it.codec(), false)).toList(), _ -> true);
+        List<Component> roots = new ArrayList<>(
+                List.of(new Component(null, state, false), new Component(SchemaLine.FORMAT_2, null, false)));
+        if (sample instanceof Timed) {
+            roots.add(new Component(timed, null, false));
+        }
+        GroupSchema typesOfState = schemaOf(roots, _ -> true);
+        List<CallType> commands = calls.stream().filter(CallType::isCommand).toList();
+        commands.forEach(it -> roots.add(new Component(it.line(), it.codec(), it.isRetired())));
+        stored = Codec.closureOf(roots, _ -> true);
+        orders = new OrderLines(codecs(Codec.class));
+        commands.forEach(it -> roots.add(new Component(it.line(), it.result(), it.isRetired())));
+        ofState = withOrders(typesOfState, walk);
+        offered = withOrders(schemaOf(roots, component -> !component.isRetired()), walk);
+        known = withOrders(schemaOf(roots, _ -> true), walk).lines().stream()
+                .collect(Collectors.toUnmodifiableMap(SchemaLine::text, Function.identity()));
+    }
+
+    /** A delegate that can't be stored is only an objection, since a group may have its class without it. */
+    private Types walk() {
+        try {
+            return walk(new TypeWalk(true));
+        } catch (UnfitValueException _) {
+            return walk(new TypeWalk(false));
+        }
+    }
+
+    private Types walk(TypeWalk walk) {
+        ClassCodec codec = walk.ofState(stateType, newState);
+        List<CallType> all = declaredCalls.stream()
                 .flatMap(declared -> TypeUse.of(declared).leaves().stream())
                 .map(TypeUse::raw)
                 .distinct()
                 .sorted(Comparator.comparing(Class::getName))
-                .map(call -> callType(walk, call))
+                .flatMap(call -> walk.attempt(call.getSimpleName(), () -> callType(walk, call)).stream())
                 .toList();
-        walk.finish();
-        format = new CallFormat(calls);
-        List<Component> roots = new ArrayList<>(List.of(new Component(null, state, false)));
-        if (sample instanceof Timed) {
-            roots.add(new Component(timed, null, false));
-        }
-        ofState = new GroupSchema(linesOf(Codec.closureOf(roots, _ -> true)));
-        List<CallType> commands = calls.stream().filter(CallType::isCommand).toList();
-        commands.forEach(it -> roots.add(new Component(it.line(), it.codec(), it.isRetired())));
-        stored = Codec.closureOf(roots, _ -> true);
-        commands.forEach(it -> roots.add(new Component(it.line(), it.result(), it.isRetired())));
-        known = linesOf(Codec.closureOf(roots, _ -> true)).stream()
-                .collect(Collectors.toUnmodifiableMap(SchemaLine::text, Function.identity()));
-        offered = new GroupSchema(linesOf(Codec.closureOf(roots, component -> !component.isRetired())));
+        return new Types(walk, codec, all, walk.finish());
     }
 
     private CallType callType(TypeWalk walk, Class<?> type) {
         boolean isCommand = Command.class.isAssignableFrom(type);
         if (!type.isRecord() || isCommand == Query.class.isAssignableFrom(type)) {
             throw new UnfitValueException(type.getName()
-                    + " must be a record that is either a Command or a Query, or a sealed interface of such records");
+                    + " must be a record that is either a Command or a Query, or a sealed interface of such records"
+                    + TypeWalk.adviceForKotlin(type));
         }
-        try {
-            TypeUse declared = TypeUse.of(type).as(isCommand ? Command.class : Query.class);
-            if (!declared.argument(0).raw().isAssignableFrom(stateType)) {
-                throw new UnfitValueException("it is for the state "
-                        + declared.argument(0).raw().getSimpleName() + ", and not for " + stateType.getSimpleName());
-            }
-            Codec codec = walk.of(TypeUse.of(type));
-            Codec result = resultOf(walk, type, declared.argument(1));
-            SchemaLine line = walk.line(codec.name() + " returns " + result.name());
-            return new CallType(type, isCommand, line, codec, result, TypeWalk.isRetired(type));
-        } catch (UnfitValueException unfit) {
-            throw unfit.in(type.getSimpleName());
+        TypeUse declared = TypeUse.of(type).as(isCommand ? Command.class : Query.class);
+        if (!declared.argument(0).raw().isAssignableFrom(stateType)) {
+            throw new UnfitValueException("it is for the state "
+                    + declared.argument(0).raw().getSimpleName() + ", and not for " + stateType.getSimpleName());
         }
+        Codec codec = walk.of(TypeUse.of(type));
+        Codec result = resultOf(walk, type, declared.argument(1));
+        SchemaLine line = walk.line(codec.name() + " returns " + result.name());
+        return new CallType(type, isCommand, line, codec, result, TypeWalk.isRetired(type));
     }
 
     private static Codec resultOf(TypeWalk walk, Class<?> call, TypeUse result) {
@@ -107,12 +136,15 @@ public final class BuildSchema<S> {
         }
     }
 
-    private static List<SchemaLine> linesOf(Set<Component> components) {
-        return components.stream()
+    private static GroupSchema schemaOf(List<Component> roots, Predicate<Component> follows) {
+        return new GroupSchema(Codec.closureOf(roots, follows).stream()
                 .map(Component::line)
                 .filter(Objects::nonNull)
-                .distinct()
-                .toList();
+                .toList());
+    }
+
+    private GroupSchema withOrders(GroupSchema types, TypeWalk walk) {
+        return types.with(new GroupSchema(orders.textsFor(types).map(walk::line).toList()));
     }
 
     public S newState() {
@@ -172,14 +204,22 @@ public final class BuildSchema<S> {
                 .distinct();
     }
 
+    /** Whether the arguments of a command or query may hold objects of a class. */
+    boolean isInCalls(ClassCodec codec) {
+        return sent.stream().anyMatch(it -> codec.equals(it.codec()));
+    }
+
     /**
-     * The whole check of compatibility: this build must know each line of the group's schema.
+     * The whole check of compatibility: this build must know each line of the group's schema, and contradict none of
+     * its orders.
      *
-     * @throws StateLayerException with the lines that it lacks
+     * @throws StateLayerException with the lines that it lacks or contradicts
      */
     GroupSchema resolve(List<String> lines) {
-        List<String> lacking =
+        List<String> unknown =
                 lines.stream().filter(line -> !known.containsKey(line)).toList();
+        List<String> lacking =
+                unknown.stream().filter(line -> !OrderLines.isOne(line)).toList();
         if (!lacking.isEmpty()) {
             throw new StateLayerException(
                     "this build of " + stateType.getSimpleName() + " lacks '" + String.join("', '", lacking)
@@ -188,11 +228,44 @@ public final class BuildSchema<S> {
                             + " To remove or retype it, mark it @Retired in one build, and delete it in the next",
                     null);
         }
-        return new GroupSchema(lines.stream().map(known::get).toList());
+        List<String> contradictions = unknown.stream()
+                .flatMap(line -> orders.contradictionOf(line).stream())
+                .toList();
+        if (!contradictions.isEmpty()) {
+            throw new StateLayerException(
+                    "in this build of " + stateType.getSimpleName() + ", " + String.join(". Also, ", contradictions)
+                            + ". The data is unchanged",
+                    null);
+        }
+        return new GroupSchema(lines.stream()
+                .map(line -> known.getOrDefault(line, new SchemaLine(SchemaLine.NO_ID, line)))
+                .toList());
     }
 
-    /** Fails a start that could read the snapshot, but not the records in later commands of the group's schema. */
-    void requireOptionalAdditions(GroupSchema schema) {
+    /** Why a group with this schema may not adopt this build's. */
+    Optional<String> objectionToAdoptionFrom(GroupSchema schema) {
+        return objections(offered.and(schema.negate()));
+    }
+
+    /** What is unsafe in the lines that a group has adopted already. */
+    public Optional<String> objectionTo(GroupSchema schema) {
+        return objections(schema);
+    }
+
+    private Optional<String> objections(Predicate<SchemaLine> lines) {
+        return objections.stream()
+                .filter(it -> lines.test(it.line()))
+                .map(Objection::text)
+                .reduce((one, other) -> one + ". " + other);
+    }
+
+    /** Fails a start that could read the snapshot, but whose additions could never be adopted, or break a replay. */
+    void requireFittingAdditions(GroupSchema schema) {
         codecs(RecordCodec.class).forEach(codec -> codec.requireOptional(schema));
+        // A group without a schema yet may have one in its log.
+        Optional<String> objection = schema.isEmpty() ? Optional.empty() : objectionToAdoptionFrom(schema);
+        if (objection.isPresent()) {
+            throw new StateLayerException(objection.get() + ". The data is unchanged", null);
+        }
     }
 }

@@ -4,39 +4,46 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.typed.RejectedException;
+import io.balsa.typed.internal.codec.CallBudget;
 import io.balsa.typed.internal.codec.Codec;
+import io.balsa.typed.internal.codec.MessageReader;
 import io.balsa.typed.internal.codec.MessageStreams;
+import io.balsa.typed.internal.codec.MessageWriter;
+import io.balsa.typed.internal.codec.MessageWriter.Kind;
 import io.balsa.typed.internal.codec.NotInSchemaException;
 import io.balsa.typed.internal.codec.SchemaLine;
-import io.balsa.typed.internal.codec.TypeUse;
 import io.balsa.typed.internal.codec.TypeWalk;
 import io.balsa.typed.internal.codec.UnfitValueException;
 import io.balsa.typed.internal.codec.ValueReader;
-import io.balsa.typed.internal.codec.ValueWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * The bytes of commands, queries and results. A call is the array {@code [version, name, record]}, and a result is
- * {@code [version, outcome, value or message]}. Immutable.
+ * The bytes of commands, queries and results. A call is the array {@code [1, name, record]}, and a result is {@code
+ * [version, outcome, value or message]}. Immutable.
+ *
+ * <p>A client can't know the format of its group, so a call of format 2 is one that format 1 can read too. Its array
+ * has an indefinite length, by which its sender says that it has listed all fields of its classes, and that it reads
+ * results of version 2. Those may refer to an object that they have already.
  */
 public final class CallFormat {
     static final int VERSION = 1;
+
+    private static final int VERSION_WITH_REFERENCES = 2;
+    private static final byte INDEFINITE_ARRAY = (byte) 0x9F;
 
     private static final int RETURNED = 0;
     private static final int REJECTED = 1;
     private static final int NOT_IN_SCHEMA = 2;
     private static final int RESULT_UNFIT = 3;
 
-    private static final Codec TEXT = new TypeWalk().of(TypeUse.of(String.class));
+    private static final Codec TEXT = TypeWalk.codecOf(String.class);
 
     private record Response(int outcome, Object value) {}
 
@@ -65,38 +72,66 @@ public final class CallFormat {
      * @throws IllegalArgumentException if the call is not in the schema, or has a value that would not come back
      */
     public byte[] encode(Object call) {
+        return encode(call, GroupSchema.EMPTY);
+    }
+
+    /**
+     * Like {@link #encode(Object)}, for a sender that knows the group's schema. In format 1, an empty field that is
+     * listed would count as a use of that field.
+     */
+    public byte[] encode(Object call, GroupSchema schema) {
         CallType type = typeOf(call);
+        boolean isComplete = type.hasObjects() && !schema.hasFormat1();
         return MessageStreams.write(to -> {
-            to.writeStartArray(null, 3).writeNumber(VERSION).writeString(type.tag());
-            type.codec().write(call, ValueWriter.ofMessage(to));
+            (isComplete ? to.writeStartArray() : to.writeStartArray(null, 3)).writeNumber(VERSION);
+            to.writeString(type.tag());
+            MessageWriter.write(to, call, type.codec(), isComplete ? Kind.COMPLETE_CALL : Kind.SPARSE_CALL);
             to.writeEndArray();
         });
+    }
+
+    private static boolean hasFormat2(byte[] call) {
+        return call.length > 0 && call[0] == INDEFINITE_ARRAY;
+    }
+
+    /** Like {@link #decodeCommand(byte[], Predicate, Map)}, for a group that has recorded no defaults. */
+    public Object decodeCommand(byte[] bytes, Predicate<SchemaLine> schema) {
+        return decodeCommand(bytes, schema, Map.of());
     }
 
     /**
      * Decodes a command.
      *
+     * @param defaults see {@link SchemaProgress#defaults}
      * @throws NotInSchemaException if it uses something outside the schema
      * @throws RuntimeException if the bytes are malformed, or a constructor rejects them
      */
-    public Object decodeCommand(byte[] bytes, Predicate<SchemaLine> schema) {
-        return decode(bytes, true, from -> ValueReader.ofRequest(from, schema), schema);
+    Object decodeCommand(byte[] bytes, Predicate<SchemaLine> schema, Map<String, byte[]> defaults) {
+        return decode(bytes, true, schema, defaults, null);
     }
 
     public Object decodeQuery(byte[] bytes) {
-        return decode(bytes, false, ValueReader::ofClient, _ -> true);
+        return decodeQuery(bytes, Map.of());
     }
 
-    /** Like {@link #decodeCommand} with all that this build knows, under the limits for a client. */
-    public void validateCommand(byte[] bytes) {
-        decode(bytes, true, ValueReader::ofClient, _ -> true);
+    Object decodeQuery(byte[] bytes, Map<String, byte[]> defaults) {
+        return decode(bytes, false, _ -> true, defaults, new CallBudget(bytes.length));
+    }
+
+    /** Decodes a command with all that this build knows, under the limits for a client. */
+    public void validateCommand(byte[] bytes, Map<String, byte[]> defaults) {
+        decode(bytes, true, _ -> true, defaults, new CallBudget(bytes.length));
     }
 
     private Object decode(
-            byte[] bytes, boolean isCommand, Function<JsonParser, ValueReader> reader, Predicate<SchemaLine> schema) {
+            byte[] bytes,
+            boolean isCommand,
+            Predicate<SchemaLine> schema,
+            Map<String, byte[]> defaults,
+            CallBudget budget) {
         return MessageStreams.read(bytes, from -> {
-            ValueReader in = reader.apply(from);
-            readVersion(in);
+            ValueReader in = MessageReader.ofCall(from, schema, hasFormat2(bytes) ? defaults : null, budget);
+            readVersion(in, VERSION);
             String tag = in.next(JsonToken.VALUE_STRING).getString();
             CallType type = byTag.get(tag);
             if (type == null || type.isCommand() != isCommand || !schema.test(type.line())) {
@@ -112,37 +147,46 @@ public final class CallFormat {
         });
     }
 
-    static void readVersion(ValueReader in) {
+    private static void readVersion(ValueReader in, int latest) {
         in.next(JsonToken.START_ARRAY);
         int version = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
-        if (version != VERSION) {
+        if (version < VERSION || version > latest) {
             throw new UnfitValueException("it has the format " + version + ", which needs a later version of Balsa");
         }
     }
 
-    /** Runs a call, and encodes its result before the next one runs. So the result may be a part of the state. */
-    byte[] respond(Object call, Supplier<Object> run) {
+    /**
+     * Runs a call, and encodes its result before the next one runs. So the result may be a part of the state.
+     *
+     * @param bytes those of the call, which show what its caller can read
+     */
+    byte[] respond(byte[] bytes, Object call, Supplier<Object> run) {
         Object result;
         try {
             result = run.get();
         } catch (RejectedException rejected) {
-            return response(REJECTED, TEXT, rejected.getMessage());
+            return response(REJECTED, rejected.getMessage());
         }
         try {
-            return response(RETURNED, typeOf(call).result(), result);
+            return response(RETURNED, typeOf(call).result(), result, hasFormat2(bytes));
         } catch (RuntimeException unfit) {
-            return response(RESULT_UNFIT, TEXT, unfit.getMessage());
+            return response(RESULT_UNFIT, unfit.getMessage());
         }
     }
 
     static byte[] notInSchema(NotInSchemaException cause) {
-        return response(NOT_IN_SCHEMA, TEXT, cause.getMessage());
+        return response(NOT_IN_SCHEMA, cause.getMessage());
     }
 
-    private static byte[] response(int outcome, Codec codec, Object value) {
+    private static byte[] response(int outcome, String message) {
+        return response(outcome, TEXT, message, false);
+    }
+
+    private static byte[] response(int outcome, Codec codec, Object value, boolean hasReferences) {
         return MessageStreams.write(to -> {
-            to.writeStartArray(null, 3).writeNumber(VERSION).writeNumber(outcome);
-            codec.write(value, ValueWriter.ofMessage(to));
+            to.writeStartArray(null, 3).writeNumber(hasReferences ? VERSION_WITH_REFERENCES : VERSION);
+            to.writeNumber(outcome);
+            MessageWriter.write(to, value, codec, hasReferences ? Kind.RESULT : Kind.PLAIN);
             to.writeEndArray();
         });
     }
@@ -161,7 +205,7 @@ public final class CallFormat {
         CallType type = typeOf(call);
         Response decoded;
         try {
-            decoded = MessageStreams.read(response, from -> readResponse(type, ValueReader.ofResult(from)));
+            decoded = MessageStreams.read(response, from -> readResponse(type, MessageReader.ofResult(from)));
         } catch (NotInSchemaException unknown) {
             throw lostResult(type, "this build does not know " + unknown.getMessage());
         } catch (RuntimeException unreadable) {
@@ -179,7 +223,7 @@ public final class CallFormat {
     }
 
     private static Response readResponse(CallType type, ValueReader in) {
-        readVersion(in);
+        readVersion(in, VERSION_WITH_REFERENCES);
         int outcome = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
         Object value = (outcome == RETURNED ? type.result() : TEXT).readNext(in);
         in.next(JsonToken.END_ARRAY);

@@ -14,4 +14,9 @@ public record CallType(
     public String tag() {
         return codec.name();
     }
+
+    /** Whether its arguments or its result may hold an object of a class. Only then do the formats differ. */
+    boolean hasObjects() {
+        return codec.mayHoldObjectsOfClasses() || result.mayHoldObjectsOfClasses();
+    }
 }

@@ -27,13 +27,13 @@ public final class GroupSchema implements Predicate<SchemaLine> {
                 .distinct()
                 .sorted(Comparator.comparing(SchemaLine::text))
                 .toList();
-        lines.forEach(line -> ids.set(line.id()));
+        lines.stream().filter(line -> line.id() != SchemaLine.NO_ID).forEach(line -> ids.set(line.id()));
         this.fingerprint = ByteBuffer.wrap(
                         sha256().digest(String.join("\n", texts()).getBytes(UTF_8)))
                 .getLong();
     }
 
-    static MessageDigest sha256() {
+    private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -43,16 +43,25 @@ public final class GroupSchema implements Predicate<SchemaLine> {
 
     @Override
     public boolean test(SchemaLine line) {
-        return ids.get(line.id());
+        return line.id() == SchemaLine.NO_ID ? lines.contains(line) : ids.get(line.id());
     }
 
     public boolean isEmpty() {
         return lines.isEmpty();
     }
 
+    /** Whether a group with this schema has data, and still writes it in format 1. */
+    boolean hasFormat1() {
+        return !isEmpty() && !test(SchemaLine.FORMAT_2);
+    }
+
     /** Equal for equal lines, in any build. */
     public long fingerprint() {
         return fingerprint;
+    }
+
+    List<SchemaLine> lines() {
+        return lines;
     }
 
     /** In their sorted order. */

@@ -8,24 +8,15 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.typed.Command;
 import io.balsa.typed.Query;
 import io.balsa.typed.Timed;
-import io.balsa.typed.internal.codec.Cbor;
-import io.balsa.typed.internal.codec.ClassCodec;
-import io.balsa.typed.internal.codec.Conversion;
 import io.balsa.typed.internal.codec.NotInSchemaException;
-import io.balsa.typed.internal.codec.ValueReader;
-import io.balsa.typed.internal.codec.ValueWriter;
+import io.balsa.typed.internal.codec.UnfitValueException;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import tools.jackson.core.JsonParser;
 
 /**
  * The application's object, with the schema that its group has adopted. It has the threading of any replicated state.
@@ -55,10 +46,17 @@ public final class TypedState<S> implements LayeredState {
         this.listener = listener;
     }
 
-    /** Wraps an object as if its group had adopted this build's schema, for an import or a test. */
+    /**
+     * Wraps an object as if a new group had adopted this build's schema, for an import or a test.
+     *
+     * @throws IllegalArgumentException if no new group may have that schema
+     */
     public static <S> TypedState<S> adopted(BuildSchema<S> build, S value) {
+        build.objectionToAdoptionFrom(GroupSchema.EMPTY).ifPresent(objection -> {
+            throw new UnfitValueException(objection);
+        });
         TypedState<S> state = new TypedState<>(build, value, _ -> {});
-        state.progress = new SchemaProgress(build.offered(), 0, 0);
+        state.progress = new SchemaProgress(build.offered(), Map.of(), 0, 0);
         return state;
     }
 
@@ -71,7 +69,7 @@ public final class TypedState<S> implements LayeredState {
     public void advance(long newIndex, long timeMillis) {
         if (index == 0) {
             // A restored group may count its entries from a lower index than the backup did.
-            listener.accept(new SchemaProgress(progress.schema(), 0, Math.min(progress.droppedIndex(), newIndex)));
+            listener.accept(progress.restoredAt(newIndex));
         }
         index = newIndex;
         if (value instanceof Timed timed && build.givesTime(progress.schema())) {
@@ -90,12 +88,14 @@ public final class TypedState<S> implements LayeredState {
     @SuppressWarnings("unchecked") // The schema has only commands for this state.
     public byte[] apply(byte[] bytes) {
         if (Adoption.isIn(bytes)) {
-            adopt(Adoption.decode(bytes));
+            progress = nextAdoption().apply(Adoption.decode(bytes), index);
+            listener.accept(progress);
             return NO_RESULT;
         }
         Command<? super S, ?> command;
         try {
-            command = (Command<? super S, ?>) build.format().decodeCommand(bytes, progress.schema());
+            command =
+                    (Command<? super S, ?>) build.format().decodeCommand(bytes, progress.schema(), progress.defaults());
         } catch (NotInSchemaException outside) {
             return CallFormat.notInSchema(outside);
         } catch (RuntimeException failure) {
@@ -107,7 +107,7 @@ public final class TypedState<S> implements LayeredState {
                     failure);
         }
         try {
-            return build.format().respond(command, () -> command.apply(value));
+            return build.format().respond(bytes, command, () -> command.apply(value));
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError failure) {
             throw new StateLayerException(
                     "the command " + command.getClass().getSimpleName() + " threw " + failure + ". Correct it so that"
@@ -121,107 +121,21 @@ public final class TypedState<S> implements LayeredState {
     public byte[] query(byte[] bytes) {
         Query<? super S, ?> query;
         try {
-            query = (Query<? super S, ?>) build.format().decodeQuery(bytes);
+            query = (Query<? super S, ?>) build.format().decodeQuery(bytes, progress.defaults());
         } catch (NotInSchemaException unknown) {
             throw new IllegalArgumentException(
                     "this member's build has no query with " + unknown.getMessage(), unknown);
         }
-        return build.format().respond(query, () -> query.read(value));
+        return build.format().respond(bytes, query, () -> query.read(value));
     }
 
-    /** Plans the next adoption. It rehearses the conversion, since a failure in the log would halt all members. */
+    /** Plans the next adoption. That may change the state and undo it, so nothing else may read it meanwhile. */
     public AdoptionPlan plan() {
-        GroupSchema base = progress.schema();
-        GroupSchema next = build.offered();
-        Optional<String> obstacle = base.isEmpty() ? Optional.empty() : obstacleTo(next);
-        if (obstacle.isPresent()) {
-            // The additions need not wait, and may bring the command that clears the way.
-            next = obstacleTo(base.with(next)).isPresent() ? base : base.with(next);
-        }
-        Optional<byte[]> command = next.fingerprint() == base.fingerprint()
-                ? Optional.empty()
-                : Optional.of(new Adoption(base.fingerprint(), next.texts(), initialValues(next)).encode());
-        return new AdoptionPlan(base, command, obstacle);
+        return nextAdoption().plan();
     }
 
-    private Optional<String> obstacleTo(GroupSchema next) {
-        try {
-            Conversion.rehearse(value, build.state(), progress.schema(), next);
-            return Optional.empty();
-        } catch (NotInSchemaException stillStored) {
-            return Optional.of("the state still holds " + stillStored.getMessage()
-                    + "; replace or remove those values with a command");
-        } catch (RuntimeException failure) {
-            return Optional.of("a stored value does not fit it: " + failure.getMessage()
-                    + "; deploy a build that accepts that value");
-        }
-    }
-
-    private Map<String, byte[]> initialValues(GroupSchema next) {
-        Map<String, byte[]> values = new TreeMap<>();
-        if (progress.schema().isEmpty()) {
-            values.put(Adoption.WHOLE_STATE, Cbor.bytes(to -> build.state()
-                    .write(build.newState(), ValueWriter.ofSnapshot(to, next))));
-        } else {
-            build.codecs(ClassCodec.class)
-                    .forEach(codec -> values.putAll(codec.initialValues(progress.schema(), next)));
-        }
-        return values;
-    }
-
-    private void adopt(Adoption adoption) {
-        GroupSchema base = progress.schema();
-        if (adoption.base() != base.fingerprint()) {
-            return;
-        }
-        GroupSchema next = build.resolve(adoption.lines());
-        if (base.isEmpty()) {
-            try (JsonParser from = Cbor.parser(adoption.initial().get(Adoption.WHOLE_STATE))) {
-                ValueReader in = ValueReader.ofSnapshot(from, next);
-                build.state().readInto(value, in);
-                in.finish();
-            }
-        } else {
-            next = convert(base, next, adoption.initial());
-        }
-        progress = new SchemaProgress(next, index, base.isWithin(next) ? progress.droppedIndex() : index);
-        listener.accept(progress);
-    }
-
-    /** Returns the schema that the state has afterwards. */
-    private GroupSchema convert(GroupSchema base, GroupSchema wanted, Map<String, byte[]> initial) {
-        // A command may have stored something in the way since the plan. Every build comes to the same verdict.
-        GroupSchema next = Stream.of(wanted, base.with(wanted))
-                .filter(it -> fits(base, it))
-                .findFirst()
-                .orElse(base);
-        if (next.fingerprint() == base.fingerprint()) {
-            return base;
-        }
-        Set<String> overwritten = Conversion.run(value, build.state(), base, next, wanted, initial);
-        logger.info(
-                "The group has adopted a schema at index {}. It adds {}, and drops {}",
-                index,
-                next.without(base).texts(),
-                base.without(next).texts());
-        if (!overwritten.isEmpty()) {
-            logger.warn(
-                    "{} begin with their initial values at index {}. What commands wrote there"
-                            + " before all members ran this"
-                            + " build is discarded, since the members did not agree on it",
-                    overwritten,
-                    index);
-        }
-        return next;
-    }
-
-    private boolean fits(GroupSchema base, GroupSchema next) {
-        try {
-            Conversion.rehearse(value, build.state(), base, next);
-            return true;
-        } catch (NotInSchemaException _) {
-            return false;
-        }
+    private NextAdoption nextAdoption() {
+        return new NextAdoption(build, value, progress, logger);
     }
 
     // The node passes streams.
@@ -238,12 +152,12 @@ public final class TypedState<S> implements LayeredState {
     @Override
     public void restored() {
         // Only the next entry shows whether the group still counts as it did when it dropped lines.
-        listener.accept(new SchemaProgress(progress.schema(), 0, 0));
+        listener.accept(progress.restoredAt(0));
     }
 
     @Override
     public WrittenSnapshot writeSnapshot(OutputStream output) throws IOException {
-        return TypedSnapshot.writeForTrial(build, progress, value, output);
+        return TypedSnapshot.write(build, progress, value, output);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.group.verify;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.group.layer.CancellableDigest;
 import io.balsa.raft.internal.port.DaemonThreads;
 import io.balsa.raft.port.Verifiable;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** One member's digest for one round: waits for the round's marker, and then runs the state's method on a thread of its own. Thread-safe. */
-final class DigestRun implements Verifiable.Digest {
+final class DigestRun implements CancellableDigest {
     /** A hold is counted in slices, so that a pause of the whole process uses up only one. */
     private static final long SLICE_MILLIS = 20;
 
@@ -111,7 +112,8 @@ final class DigestRun implements Verifiable.Digest {
         resumed.countDown();
     }
 
-    private void checkNotCancelled() {
+    @Override
+    public void checkNotCancelled() {
         if (outcome.get() != null) {
             throw new CancellationException(outcome.get().text());
         }

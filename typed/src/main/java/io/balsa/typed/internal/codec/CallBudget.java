@@ -1,0 +1,49 @@
+package io.balsa.typed.internal.codec;
+
+/** Refuses a client's call that would cost far more heap or time than its size suggests. Not thread-safe. */
+public final class CallBudget {
+    private static final long BASE_HEAP_BYTES = 32 << 20;
+    private static final int HEAP_BYTES_PER_BYTE = 16;
+
+    /** A {@code hashCode} visits a shared object once per path to it, and a few bytes can make many paths. */
+    private static final long MAX_UNFOLDED_VALUES = 1 << 24;
+
+    private long heapBytesLeft;
+    private long unfoldedValues;
+    private boolean comparesObjects;
+
+    public CallBudget(int callBytes) {
+        heapBytesLeft = BASE_HEAP_BYTES + (long) HEAP_BYTES_PER_BYTE * callBytes;
+    }
+
+    void charge(long heapBytes) {
+        unfoldedValues++;
+        heapBytesLeft -= heapBytes;
+        if (heapBytesLeft < 0) {
+            throw new UnfitValueException("it has too many objects; send fewer in one call");
+        }
+    }
+
+    void chargeReference(long valuesOfTarget) {
+        // Beyond the limit, the exact number does not matter, and it could overflow.
+        unfoldedValues += Math.min(valuesOfTarget, MAX_UNFOLDED_VALUES);
+        requireFewPaths();
+    }
+
+    void noteComparedObjects() {
+        comparesObjects = true;
+        requireFewPaths();
+    }
+
+    /** How many values were read, if each reference counts as its target. */
+    long unfoldedValues() {
+        return unfoldedValues;
+    }
+
+    private void requireFewPaths() {
+        if (comparesObjects && unfoldedValues > MAX_UNFOLDED_VALUES) {
+            throw new UnfitValueException("its sets or maps compare objects that are shared on too many paths; hold"
+                    + " them in lists, or refer to them by IDs");
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.balsa.typed.internal.codec;
+
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds the collection within a {@link ReadOnlyView}. The JDK has no method for that, but it is the first object in
+ * the view's documented serialized form. So a stream notes that object, and writes null in its place. Not thread-safe.
+ */
+final class ViewOpener {
+    /** A stream remembers each object that it has seen, and forgetting them costs more than a use. */
+    private static final int USES_PER_RESET = 256;
+
+    /** The view, and then its collection. */
+    private final List<Object> seen = new ArrayList<>();
+
+    /** Null until its first use. */
+    private ObjectOutputStream stream;
+
+    private int uses;
+
+    private final class NotingStream extends ObjectOutputStream {
+        NotingStream() throws IOException {
+            super(OutputStream.nullOutputStream());
+            enableReplaceObject(true);
+        }
+
+        @Override
+        protected Object replaceObject(Object object) {
+            seen.add(object);
+            return seen.size() == 1 ? object : null;
+        }
+    }
+
+    /** Returns a copy if the collection shows only a proxy, as an {@code EnumSet} and the immutable ones do. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Only a set of constants has that proxy.
+    Object innerOf(Object view) {
+        // A stream does not show an object again that it has seen since its last reset.
+        boolean isShown = shows(view, ++uses % USES_PER_RESET == 0) || shows(view, true);
+        Object inner = isShown ? seen.get(1) : this;
+        if (inner instanceof Collection || inner instanceof Map) {
+            return inner;
+        }
+        if (!TypeWalk.isOfJdk(inner.getClass())) {
+            throw new UnfitValueException(
+                    "it holds a view of an unknown collection; store a copy, such as List.copyOf");
+        }
+        return switch (view) {
+            case Map<?, ?> map -> Map.copyOf(map);
+            case Set<?> set when set.isEmpty() -> Collections.emptySet();
+            case Set<?> set ->
+                inner.getClass().getEnclosingClass() == EnumSet.class
+                        ? EnumSet.copyOf((Collection) set)
+                        : Set.copyOf(set);
+            default -> ((Collection<?>) view).stream().toList();
+        };
+    }
+
+    private boolean shows(Object view, boolean resets) {
+        try {
+            if (stream == null) {
+                stream = new NotingStream();
+            } else if (resets) {
+                stream.reset();
+            }
+            seen.clear();
+            stream.writeObject(view);
+            return seen.size() > 1;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -9,6 +9,8 @@ module io.balsa.typed {
     exports io.balsa.typed;
 
     // For Balsa's own modules.
+    exports io.balsa.typed.internal.base to
+            io.balsa.simulation;
     exports io.balsa.typed.internal.codec to
             io.balsa.simulation;
     exports io.balsa.typed.internal.state to

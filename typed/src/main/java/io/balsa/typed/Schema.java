@@ -7,7 +7,7 @@ import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.internal.base.libraries.RequiredLibrary;
 import io.balsa.raft.internal.group.layer.StateLayerAccess;
-import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.base.Cbor;
 import io.balsa.typed.internal.member.TypedLayer;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.SchemaAccess;

@@ -12,7 +12,7 @@ class TypedArchitectureTest {
     @ArchTest
     static final ArchRule CODECS_KNOW_NO_GROUP = noClasses()
             .that()
-            .resideInAPackage("io.balsa.typed.internal.codec..")
+            .resideInAnyPackage("..typed.internal.base..", "..typed.internal.collections..", "..typed.internal.codec..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.balsa.raft..");

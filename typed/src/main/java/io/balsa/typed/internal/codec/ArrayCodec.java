@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.UndoLog;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;

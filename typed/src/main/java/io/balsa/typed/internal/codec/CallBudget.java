@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
+
 /** Refuses a client's call that would cost far more heap or time than its size suggests. Not thread-safe. */
 public final class CallBudget {
     private static final long BASE_HEAP_BYTES = 32 << 20;

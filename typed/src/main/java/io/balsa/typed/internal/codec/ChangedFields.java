@@ -1,5 +1,8 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.MessageStreams;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,11 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.JavaTypes;
+import io.balsa.typed.internal.base.MessageStreams;
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.CollectionChecks;
+import io.balsa.typed.internal.collections.UndoLog;
 import java.io.OutputStream;
 import java.util.Comparator;
 import java.util.List;
@@ -74,7 +80,7 @@ public final class ClassCodec extends MutableCodec {
     boolean is(Content content) {
         return switch (content) {
             case MUTABLE_OBJECTS, OBJECTS_OF_CLASSES -> true;
-            case COMPARED_OBJECTS -> Comparable.class.isAssignableFrom(type) || TypeWalk.hasOwnEquality(type);
+            case COMPARED_OBJECTS -> Comparable.class.isAssignableFrom(type) || JavaTypes.hasOwnEquality(type);
             case OWN_ORDER -> false;
         };
     }

@@ -1,5 +1,13 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.CollectionChecks;
+import io.balsa.typed.internal.collections.CollectionKind;
+import io.balsa.typed.internal.collections.Items;
+import io.balsa.typed.internal.collections.JdkComparators;
+import io.balsa.typed.internal.collections.ReadOnlyView;
+import io.balsa.typed.internal.collections.Refill;
+import io.balsa.typed.internal.collections.UndoLog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -218,7 +226,7 @@ final class CollectionCodec extends MutableCodec {
      */
     private Object fill(Object target, CollectionKind written, ValueReader in) {
         int id = in.begin(target);
-        StoredMember holder = in.member;
+        String holder = in.member;
         long usesBefore = in.unfinishedUses();
         boolean isKeyed = CollectionChecks.isKeyed(target);
         Items items = readItems(in, isKeyed);

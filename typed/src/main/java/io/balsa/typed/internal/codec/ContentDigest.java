@@ -1,5 +1,8 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.ViewOpener;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,13 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.NotInSchemaException;
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.CollectionChecks;
+import io.balsa.typed.internal.collections.Items;
+import io.balsa.typed.internal.collections.Refill;
+import io.balsa.typed.internal.collections.UndoLog;
+import io.balsa.typed.internal.collections.ViewOpener;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,8 +81,8 @@ public final class Conversion {
     /** The immutable values of the current walk that must stay one object, with what they have become. */
     private Map<Object, Object> converted;
 
-    /** The innermost member whose value is being converted. */
-    private StoredMember member;
+    /** The path of the innermost member whose value is being converted. */
+    private String member;
 
     private int nestedObjects;
     private long values;
@@ -237,8 +245,8 @@ public final class Conversion {
 
     /** Like {@link #apply}, for the value of a member. */
     Object applyToMember(StoredMember inner, Object owner) {
-        StoredMember outer = member;
-        member = inner;
+        String outer = member;
+        member = inner.path();
         try {
             return apply(inner.in(owner), inner.codec());
         } catch (UnfitValueException unfit) {

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -119,11 +120,12 @@ final class MemberList {
      */
     static int readByPosition(List<StoredMember> order, SnapshotReader in, Action readValue) {
         in.at(JsonToken.START_ARRAY);
-        StoredMember outer = in.member;
+        String outer = in.member;
         int count = 0;
         while (in.nextElement()) {
-            in.member = order.get(count++);
-            run(readValue, in.member);
+            StoredMember member = order.get(count++);
+            in.member = member.path();
+            run(readValue, member);
         }
         in.member = outer;
         return count;
@@ -131,13 +133,13 @@ final class MemberList {
 
     /** Like {@link #readByPosition}, for a map whose first name or whose end is the current token. */
     void readByName(MessageReader in, boolean isOfClass, Action readValue) {
-        StoredMember outer = in.member;
+        String outer = in.member;
         for (; !in.from.hasToken(JsonToken.END_OBJECT); in.next()) {
             String tag = in.from.currentName();
             StoredMember member = byTag.get(tag);
             in.next();
             if (member != null && in.schema.test(member.line())) {
-                in.member = member;
+                in.member = member.path();
                 run(readValue, member);
             } else {
                 in.skipUnknown(owner + "." + tag, isOfClass && !tag.equals(MessageWriter.REFERENCE));

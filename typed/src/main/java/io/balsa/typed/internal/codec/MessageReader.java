@@ -1,5 +1,9 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.MessageStreams;
+import io.balsa.typed.internal.base.NotInSchemaException;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;

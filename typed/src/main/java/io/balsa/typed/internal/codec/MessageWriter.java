@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;

@@ -1,6 +1,8 @@
 package io.balsa.typed.internal.codec;
 
 import io.balsa.typed.internal.codec.VariantCodec.Variant;
+import io.balsa.typed.internal.collections.CollectionKind;
+import io.balsa.typed.internal.collections.JdkComparators;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;

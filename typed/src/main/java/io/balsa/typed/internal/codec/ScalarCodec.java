@@ -2,6 +2,7 @@ package io.balsa.typed.internal.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.balsa.typed.internal.base.MessageStreams;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;

@@ -5,6 +5,8 @@ import static java.lang.Math.toIntExact;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import io.balsa.typed.internal.base.TimeZones;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

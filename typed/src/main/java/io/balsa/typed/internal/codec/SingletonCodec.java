@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.JavaTypes;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -42,7 +44,7 @@ final class SingletonCodec extends Codec {
     /** Whether a class keeps instances in static fields, lets no other class make one, and compares by identity. */
     static boolean hasOnlyStaticInstances(Class<?> type) {
         return Arrays.stream(type.getDeclaredConstructors()).allMatch(it -> Modifier.isPrivate(it.getModifiers()))
-                && !TypeWalk.hasOwnEquality(type)
+                && !JavaTypes.hasOwnEquality(type)
                 && staticFieldsFor(type).anyMatch(field -> field.getType() == type);
     }
 
@@ -54,10 +56,10 @@ final class SingletonCodec extends Codec {
                         type.getDeclaredClasses())
                 .flatMap(Arrays::stream)
                 .filter(Objects::nonNull)
-                .filter(owner -> !TypeWalk.isOfJdk(owner))
+                .filter(owner -> !JavaTypes.isOfJdk(owner))
                 .flatMap(owner -> Arrays.stream(owner.getDeclaredFields()))
                 .filter(field -> Modifier.isStatic(field.getModifiers())
-                        && !TypeWalk.isOfJdk(field.getType())
+                        && !JavaTypes.isOfJdk(field.getType())
                         && field.getType().isAssignableFrom(type));
     }
 

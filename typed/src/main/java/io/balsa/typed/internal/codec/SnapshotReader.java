@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,5 +1,9 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.NotInSchemaException;
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.ViewOpener;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

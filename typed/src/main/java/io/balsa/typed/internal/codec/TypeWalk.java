@@ -5,8 +5,11 @@ import static io.balsa.typed.internal.codec.SchemaLine.FORMAT_2;
 import com.google.protobuf.MessageLite;
 import io.balsa.typed.Retired;
 import io.balsa.typed.StoredAs;
+import io.balsa.typed.internal.base.JavaTypes;
+import io.balsa.typed.internal.base.UnfitValueException;
 import io.balsa.typed.internal.codec.Codec.Component;
 import io.balsa.typed.internal.codec.VariantCodec.Variant;
+import io.balsa.typed.internal.collections.CollectionChecks;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -78,7 +81,7 @@ public final class TypeWalk {
 
     /** Makes the codec of a state, whose class need not be final. */
     public ClassCodec ofState(Class<?> type, Supplier<?> factory) {
-        if (type.isRecord() || type.isEnum() || type.isArray() || type.isAnonymousClass() || isOfJdk(type)) {
+        if (type.isRecord() || type.isEnum() || type.isArray() || type.isAnonymousClass() || JavaTypes.isOfJdk(type)) {
             throw new UnfitValueException(
                     "a state must be a named class of your own, whose fields hold the data, and not " + type.getName());
         }
@@ -150,7 +153,7 @@ public final class TypeWalk {
             return new OptionalCodec(of(type.argument(0)));
         } else if (Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw)) {
             return ofCollection(type);
-        } else if (isOfJdk(raw)) {
+        } else if (JavaTypes.isOfJdk(raw)) {
             throw new UnfitValueException(raw.getName() + " is not supported; use a record, a sealed type or a plain"
                     + " value. Only a field that holds no data, such as a logger, may be transient");
         } else if (MessageLite.class.isAssignableFrom(raw) && !Modifier.isAbstract(raw.getModifiers())) {
@@ -259,7 +262,7 @@ public final class TypeWalk {
         String name = nameOf(type);
         List<Class<?>> levels = Stream.<Class<?>>iterate(type.raw(), it -> it != Object.class, Class::getSuperclass)
                 .toList();
-        levels.stream().filter(TypeWalk::isOfJdk).findFirst().ifPresent(ofJdk -> {
+        levels.stream().filter(JavaTypes::isOfJdk).findFirst().ifPresent(ofJdk -> {
             throw new UnfitValueException(name + " extends " + ofJdk.getName() + "; hold that in a field instead");
         });
         Object other = factory.get();
@@ -273,9 +276,9 @@ public final class TypeWalk {
         List<StoredMember> members = new ArrayList<>();
         for (Class<?> level : levels) {
             for (Field field : level.getDeclaredFields()) {
-                if (isStored(field) || (isDelegate(field) && storesDelegates)) {
+                if (JavaTypes.isStored(field) || (JavaTypes.isDelegate(field) && storesDelegates)) {
                     addMember(codec, type.as(level), field, members, member -> checkFinal(codec, member, other));
-                } else if (isDelegate(field)) {
+                } else if (JavaTypes.isDelegate(field)) {
                     objections.add(new Objection(
                             line,
                             name + "." + field.getName() + ": a snapshot can't hold this delegate; keep it in a"
@@ -358,30 +361,6 @@ public final class TypeWalk {
 
     public static boolean isRetired(AnnotatedElement element) {
         return element.isAnnotationPresent(Retired.class);
-    }
-
-    static boolean isStored(Field field) {
-        return !field.isSynthetic() && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
-    }
-
-    /** The other fields of a compiler hold an enclosing object or a captured variable. */
-    private static boolean isDelegate(Field field) {
-        return field.isSynthetic()
-                && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                && !field.getName().matches("(this|val)\\$.*");
-    }
-
-    /** Whether a class of the application overrides {@code equals}, and so {@code hashCode}. */
-    static boolean hasOwnEquality(Class<?> type) {
-        try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("every class has equals", e);
-        }
-    }
-
-    static boolean isOfJdk(Class<?> type) {
-        return type.getName().startsWith("java.") || type.getName().startsWith("javax.");
     }
 
     private static void open(AccessibleObject member, Class<?> owner) {

@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.Refill;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,8 +18,8 @@ public abstract sealed class ValueReader permits MessageReader, SnapshotReader {
     /** The members, constants and subtypes that may occur. */
     final Predicate<SchemaLine> schema;
 
-    /** The innermost member whose value is being read; null outside any. */
-    StoredMember member;
+    /** The path of the innermost member whose value is being read; null outside any. */
+    String member;
 
     private final int maxDepth;
     private int depth;

@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;

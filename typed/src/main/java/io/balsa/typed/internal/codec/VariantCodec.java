@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.codec;
 
+import io.balsa.typed.internal.base.NotInSchemaException;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

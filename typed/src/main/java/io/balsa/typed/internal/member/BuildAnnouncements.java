@@ -2,7 +2,7 @@ package io.balsa.typed.internal.member;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberMessages;
-import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.base.Cbor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

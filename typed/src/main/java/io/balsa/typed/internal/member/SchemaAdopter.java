@@ -7,7 +7,7 @@ import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.Uninterrupted;
 import io.balsa.raft.internal.group.layer.LayerMember;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.typed.internal.codec.NotInSchemaException;
+import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.state.AdoptionPlan;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.GroupSchema;

@@ -4,7 +4,7 @@ import io.balsa.raft.internal.group.layer.LayerMember;
 import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.typed.internal.codec.NotInSchemaException;
+import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.GroupSchema;
 import io.balsa.typed.internal.state.SchemaProgress;

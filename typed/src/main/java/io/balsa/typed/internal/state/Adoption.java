@@ -1,6 +1,6 @@
 package io.balsa.typed.internal.state;
 
-import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.base.Cbor;
 import io.balsa.typed.internal.codec.ChangedFields;
 import io.balsa.typed.internal.codec.Codec;
 import io.balsa.typed.internal.codec.MessageReader;

@@ -1,15 +1,15 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.raft.internal.base.logging.Log;
-import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.base.Cbor;
+import io.balsa.typed.internal.base.NotInSchemaException;
+import io.balsa.typed.internal.base.UnfitValueException;
 import io.balsa.typed.internal.codec.ChangedFields;
 import io.balsa.typed.internal.codec.ClassCodec;
 import io.balsa.typed.internal.codec.Conversion;
 import io.balsa.typed.internal.codec.Conversion.InitialValues;
-import io.balsa.typed.internal.codec.NotInSchemaException;
 import io.balsa.typed.internal.codec.SnapshotReader;
 import io.balsa.typed.internal.codec.SnapshotWriter;
-import io.balsa.typed.internal.codec.UnfitValueException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.typed.Command;
 import io.balsa.typed.StoredAs;
-import io.balsa.typed.internal.codec.Cbor;
+import io.balsa.typed.internal.base.Cbor;
 import io.balsa.typed.internal.codec.OrderLines;
 import io.balsa.typed.internal.codec.SchemaLine;
 import io.balsa.typed.internal.codec.SnapshotWriter;

@@ -5,7 +5,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.simulation.state.StateSimulation.Command;
 import io.balsa.typed.RejectedException;
 import io.balsa.typed.Schema;
-import io.balsa.typed.internal.codec.UnfitValueException;
+import io.balsa.typed.internal.base.UnfitValueException;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.CallType;
 import io.balsa.typed.internal.state.SchemaAccess;

@@ -7,7 +7,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.typed.Query;
 import io.balsa.typed.RejectedException;
-import io.balsa.typed.internal.codec.NotInSchemaException;
+import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.TypedState;
 import java.io.ByteArrayOutputStream;

@@ -1,5 +1,7 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
+import io.balsa.typed.internal.base.JavaTypes;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
@@ -16,7 +18,7 @@ import java.util.Set;
  * Finds the collection within a {@link ReadOnlyView}. The JDK has no method for that, but it is the first object in
  * the view's documented serialized form. So a stream notes that object, and writes null in its place. Not thread-safe.
  */
-final class ViewOpener {
+public final class ViewOpener {
     /** A stream remembers each object that it has seen, and forgetting them costs more than a use. */
     private static final int USES_PER_RESET = 256;
 
@@ -43,14 +45,14 @@ final class ViewOpener {
 
     /** Returns a copy if the collection shows only a proxy, as an {@code EnumSet} and the immutable ones do. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // Only a set of constants has that proxy.
-    Object innerOf(Object view) {
+    public Object innerOf(Object view) {
         // A stream does not show an object again that it has seen since its last reset.
         boolean isShown = shows(view, ++uses % USES_PER_RESET == 0) || shows(view, true);
         Object inner = isShown ? seen.get(1) : this;
         if (inner instanceof Collection || inner instanceof Map) {
             return inner;
         }
-        if (!TypeWalk.isOfJdk(inner.getClass())) {
+        if (!JavaTypes.isOfJdk(inner.getClass())) {
             throw new UnfitValueException(
                     "it holds a view of an unknown collection; store a copy, such as List.copyOf");
         }

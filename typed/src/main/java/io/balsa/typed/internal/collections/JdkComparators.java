@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
 import java.util.Arrays;
 import java.util.Collections;
@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /** The comparators that a snapshot can name, since they are constants of the JDK. */
-final class JdkComparators {
+public final class JdkComparators {
     /** A position in this list is a number in snapshots, and never changes. Null is the natural order. */
     private static final List<Comparator<?>> ALL = Arrays.asList(
             null,
@@ -22,7 +22,7 @@ final class JdkComparators {
 
     /** The comparator of a collection; null for the natural order, or none. */
     @SuppressWarnings("unchecked") // It gets only the keys of that collection.
-    static Comparator<Object> of(Object collection) {
+    public static Comparator<Object> of(Object collection) {
         return (Comparator<Object>)
                 switch (collection) {
                     case SortedMap<?, ?> map -> map.comparator();
@@ -34,26 +34,26 @@ final class JdkComparators {
 
     /** Like {@link #of}, but never null. */
     @SuppressWarnings("unchecked") // Keys that have no natural order fail here as they do in the collection.
-    static Comparator<Object> effectiveOf(Object collection) {
+    public static Comparator<Object> effectiveOf(Object collection) {
         Comparator<Object> own = of(collection);
         return own != null ? own : (Comparator<Object>) (Comparator<?>) Comparator.naturalOrder();
     }
 
-    static boolean isNatural(Object collection) {
+    public static boolean isNatural(Object collection) {
         return effectiveOf(collection).equals(Comparator.naturalOrder());
     }
 
     /** Whether the comparator of a collection is the application's, and so may depend on other fields. */
-    static boolean isOwn(Object collection) {
+    public static boolean isOwn(Object collection) {
         return numberOf(collection) < 0;
     }
 
     /** Negative for a comparator of the application. */
-    static int numberOf(Object collection) {
+    public static int numberOf(Object collection) {
         return ALL.indexOf(of(collection));
     }
 
-    static Comparator<?> ofNumber(int number) {
+    public static Comparator<?> ofNumber(int number) {
         return ALL.get(number);
     }
 }

@@ -1,5 +1,6 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.IntSupplier;
@@ -9,7 +10,7 @@ import java.util.function.IntSupplier;
  * collections, in ways that only the application's code knows. So they are all filled until each finds its keys. A
  * restore, an adoption and its undo end in this same way. Not thread-safe.
  */
-final class Refill {
+public final class Refill {
     /** The longest chain of collections whose orders depend on each other. */
     private static final int MAX_PASSES = 8;
 
@@ -18,33 +19,33 @@ final class Refill {
     /** Null if the target can't change, and so is only checked. */
     private final Items items;
 
-    /** The member that holds it, for errors; null if there is none. */
-    private final StoredMember holder;
+    /** The path of the member that holds it, for errors; null if there is none. */
+    private final String holder;
 
     /** How many entries it must keep. It is asked only if some have merged. */
     private final IntSupplier minSize;
 
     private boolean isFilled;
 
-    Refill(Object target, Items items, StoredMember holder, IntSupplier minSize) {
+    public Refill(Object target, Items items, String holder, IntSupplier minSize) {
         this.target = target;
         this.items = items;
         this.holder = holder;
         this.minSize = minSize;
     }
 
-    static Refill ofImmutable(Object complete, StoredMember holder, int minSize) {
+    public static Refill ofImmutable(Object complete, String holder, int minSize) {
         Refill check = new Refill(complete, null, holder, () -> minSize);
         check.isFilled = true;
         return check;
     }
 
-    Object target() {
+    public Object target() {
         return target;
     }
 
     /** Fills those that are not right yet, and repeats that for as long as one may depend on another. */
-    static void attemptAll(List<Refill> all) {
+    public static void attemptAll(List<Refill> all) {
         boolean hasFilled = true;
         for (int pass = 0; hasFilled && pass < MAX_PASSES; pass++) {
             hasFilled = false;
@@ -62,13 +63,13 @@ final class Refill {
      *
      * @throws UnfitValueException if one rejects or loses a key
      */
-    static void completeAll(List<Refill> all) {
+    public static void completeAll(List<Refill> all) {
         attemptAll(all);
         all.forEach(refill -> refill.naming(refill::fillChecked));
     }
 
     /** Fills it, although its keys or its comparator may need something that is still missing. */
-    void attempt() {
+    public void attempt() {
         try {
             fill();
         } catch (RuntimeException | StackOverflowError _) {
@@ -98,7 +99,7 @@ final class Refill {
         return (items != null && size == items.size()) || size >= minSize.getAsInt();
     }
 
-    void requireFindsItsKeys() {
+    public void requireFindsItsKeys() {
         naming(() -> CollectionChecks.requireFindsItsKeys(target));
     }
 
@@ -106,12 +107,12 @@ final class Refill {
         try {
             check.run();
         } catch (UnfitValueException unfit) {
-            throw holder == null ? unfit : unfit.in(holder.path());
+            throw holder == null ? unfit : unfit.in(holder);
         }
     }
 
     /** Fills it unless that is done, and requires it to keep its entries. */
-    void fillChecked() {
+    public void fillChecked() {
         if (!isFilled) {
             CollectionChecks.comparingKeys(() -> {
                 fill();

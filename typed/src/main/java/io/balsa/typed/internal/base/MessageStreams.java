@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.base;
 
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;

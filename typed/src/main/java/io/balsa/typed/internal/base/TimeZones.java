@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.base;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,13 +12,13 @@ import java.time.ZonedDateTime;
 import java.time.zone.ZoneRulesException;
 
 /** Reads what a JVM with other time zone data has written. Its zone may be unknown here. */
-final class TimeZones {
+public final class TimeZones {
     private static final String PLACEHOLDER = "Etc/UTC";
 
     private TimeZones() {}
 
     /** Keeps the instant. The local time follows this JVM's rules, and an unknown zone becomes the written offset. */
-    static ZonedDateTime timeOf(String text) {
+    public static ZonedDateTime timeOf(String text) {
         int bracket = text.indexOf('[');
         OffsetDateTime time = OffsetDateTime.parse(bracket < 0 ? text : text.substring(0, bracket));
         try {
@@ -30,7 +30,7 @@ final class TimeZones {
     }
 
     /** Keeps the ID. An unknown one gives a zone without rules. */
-    static ZoneId zoneOf(String id) {
+    public static ZoneId zoneOf(String id) {
         try {
             return ZoneId.of(id);
         } catch (ZoneRulesException _) {

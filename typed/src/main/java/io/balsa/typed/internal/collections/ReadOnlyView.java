@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * The wrappers of {@code Collections.unmodifiableList} and its like. A snapshot has the collection within one like any
  * other, so the wrapper stays a view of it if the state holds that too.
  */
-enum ReadOnlyView {
+public enum ReadOnlyView {
     COLLECTION(new TreeSet<>()),
     SEQUENCED_COLLECTION(new TreeSet<>()),
     LIST(new ArrayList<>(), new LinkedList<>()),
@@ -54,20 +54,20 @@ enum ReadOnlyView {
     }
 
     /** Null for any other object. */
-    static ReadOnlyView of(Object collection) {
+    public static ReadOnlyView of(Object collection) {
         return BY_CLASS.get(collection.getClass());
     }
 
     /** Its number in snapshots, which is negative, unlike that of a {@link CollectionKind}. It never changes. */
-    int code() {
+    public int code() {
         return -1 - ALL.indexOf(this);
     }
 
-    static ReadOnlyView ofCode(int code) {
+    public static ReadOnlyView ofCode(int code) {
         return ALL.get(-1 - code);
     }
 
-    Object wrap(Object inner) {
+    public Object wrap(Object inner) {
         return switch (this) {
             case COLLECTION -> Collections.unmodifiableCollection((Collection<?>) inner);
             case SEQUENCED_COLLECTION -> Collections.unmodifiableSequencedCollection((SequencedCollection<?>) inner);

@@ -1,5 +1,7 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
+import io.balsa.typed.internal.base.JavaTypes;
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -16,15 +18,16 @@ import java.util.SortedSet;
 import java.util.function.Supplier;
 
 /** Decides whether a snapshot can bring a collection or map back exactly, and as which kind. */
-final class CollectionChecks {
-    static final String ACCESS_ORDER = "a map in access order changes whenever one member reads it, so the members"
-            + " would evict different entries. For an LRU cache, use the order of insertion, and let commands call"
-            + " putLast for each key that they use";
+public final class CollectionChecks {
+    public static final String ACCESS_ORDER =
+            "a map in access order changes whenever one member reads it, so the members"
+                    + " would evict different entries. For an LRU cache, use the order of insertion, and let commands call"
+                    + " putLast for each key that they use";
 
     private CollectionChecks() {}
 
     /** For an object that a restore creates. */
-    static CollectionKind ofCreated(Object value, boolean hasFormat2) {
+    public static CollectionKind ofCreated(Object value, boolean hasFormat2) {
         CollectionKind kind = CollectionKind.of(value);
         boolean isNatural = JdkComparators.isNatural(value);
         if (!hasFormat2 && (ReadOnlyView.of(value) != null || (!isNatural && !JdkComparators.isOwn(value)))) {
@@ -51,15 +54,15 @@ final class CollectionChecks {
                         != ((Set<?>) kind.create(null, null)).spliterator().getClass();
     }
 
-    static UnfitValueException lostComparator() {
+    public static UnfitValueException lostComparator() {
         return new UnfitValueException("only the collection of a final field can keep its comparator");
     }
 
     /** For the object of a final field, which the constructor makes with its comparator or eviction. */
-    static CollectionKind ofRefilled(Object value, Object initial) {
+    public static CollectionKind ofRefilled(Object value, Object initial) {
         Class<?> type = value.getClass();
-        for (; !TypeWalk.isOfJdk(type); type = type.getSuperclass()) {
-            if (Arrays.stream(type.getDeclaredFields()).anyMatch(TypeWalk::isStored)) {
+        for (; !JavaTypes.isOfJdk(type); type = type.getSuperclass()) {
+            if (Arrays.stream(type.getDeclaredFields()).anyMatch(JavaTypes::isStored)) {
                 throw new UnfitValueException("its class " + type.getName() + " has fields beside its content");
             }
         }
@@ -83,7 +86,7 @@ final class CollectionChecks {
 
     /** A put evicts only one entry, so a map may hold more than a refill would leave in it. */
     private static boolean wouldEvict(Map.Entry<?, ?> eldest, Map<?, ?> map) {
-        for (Class<?> type = map.getClass(); !TypeWalk.isOfJdk(type); type = type.getSuperclass()) {
+        for (Class<?> type = map.getClass(); !JavaTypes.isOfJdk(type); type = type.getSuperclass()) {
             try {
                 Method hook = type.getDeclaredMethod("removeEldestEntry", Map.Entry.class);
                 return hook.trySetAccessible() && (boolean) hook.invoke(map, eldest);
@@ -97,10 +100,10 @@ final class CollectionChecks {
     }
 
     /** For a final field of a class with several constructors, each of which may set its collection up differently. */
-    static void requireSameSetup(Object value, Object initial) {
+    public static void requireSameSetup(Object value, Object initial) {
         boolean isSame = value.getClass() == initial.getClass()
                 && JdkComparators.effectiveOf(value).equals(JdkComparators.effectiveOf(initial));
-        if (!TypeWalk.isOfJdk(value.getClass())) {
+        if (!JavaTypes.isOfJdk(value.getClass())) {
             isSame &= !hasCapturedVariables(value.getClass());
         } else if (isSame && value instanceof LinkedHashMap<?, ?> map) {
             isSame = isInAccessOrder(map) == isInAccessOrder((LinkedHashMap<?, ?>) initial);
@@ -120,12 +123,12 @@ final class CollectionChecks {
     }
 
     /** Whether the place of an item depends on the content of its key. */
-    static boolean isKeyed(Object collection) {
+    public static boolean isKeyed(Object collection) {
         return collection instanceof Map || collection instanceof Set || collection instanceof PriorityQueue;
     }
 
     /** Whether each key is where a restore would put it. That is not so if a command has changed one in place. */
-    static boolean findsItsKeys(Object collection) {
+    public static boolean findsItsKeys(Object collection) {
         Collection<Object> keys = Items.keysOf(collection);
         boolean isHeap = collection instanceof PriorityQueue;
         if (!isHeap && !(collection instanceof SortedSet) && !(collection instanceof SortedMap)) {
@@ -145,7 +148,7 @@ final class CollectionChecks {
         return true;
     }
 
-    static void requireFindsItsKeys(Object collection) {
+    public static void requireFindsItsKeys(Object collection) {
         if (!comparingKeys(() -> findsItsKeys(collection))) {
             throw new UnfitValueException("it no longer finds one of its keys, or has two equal ones. Take a key out"
                     + " before you change what its hashCode, equals or comparator reads, and add it again afterwards");
@@ -153,7 +156,7 @@ final class CollectionChecks {
     }
 
     /** Runs something that calls the application's {@code hashCode}, {@code equals} or comparator. */
-    static <T> T comparingKeys(Supplier<T> work) {
+    public static <T> T comparingKeys(Supplier<T> work) {
         try {
             return work.get();
         } catch (UnfitValueException unfit) {
@@ -171,7 +174,7 @@ final class CollectionChecks {
 
     /** The JDK has no method for this. A lookup shows it, and is undone, so that a large map needs no copy. */
     @SuppressWarnings({"unchecked", "NonApiType"})
-    static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
+    public static boolean isInAccessOrder(LinkedHashMap<?, ?> given) {
         var map = (LinkedHashMap<Object, Object>) (given.size() < 2 ? given.clone() : given);
         for (int missing = 2 - map.size(); missing > 0; missing--) {
             try {

@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.base;
 
 /** A type or value would not come back exactly, or bytes are no value of their type. */
 public final class UnfitValueException extends IllegalArgumentException {
@@ -10,12 +10,12 @@ public final class UnfitValueException extends IllegalArgumentException {
         this(message, null, false);
     }
 
-    UnfitValueException(String message, Throwable cause, boolean namesMember) {
+    public UnfitValueException(String message, Throwable cause, boolean namesMember) {
         super(message, cause);
         this.namesMember = namesMember;
     }
 
-    static UnfitValueException ofSubclass(Object value, String declared) {
+    public static UnfitValueException ofSubclass(Object value, String declared) {
         return new UnfitValueException("it holds a " + value.getClass().getName() + ", which is a subclass of "
                 + declared + "; declare a sealed type that permits each class");
     }

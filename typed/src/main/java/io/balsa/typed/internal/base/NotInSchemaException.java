@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.base;
 
 /** A value uses a command, member, constant or subtype that a schema lacks. Every build comes to this same verdict. */
 public final class NotInSchemaException extends RuntimeException {

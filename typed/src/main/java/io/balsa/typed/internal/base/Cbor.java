@@ -1,4 +1,4 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.base;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -21,7 +21,7 @@ public final class Cbor {
     public static final int MAX_DEPTH = 500;
 
     /** A snapshot counts its levels from the nearest object of a class, and defers an object that lies deep. */
-    static final int MAX_TOTAL_DEPTH = 3 * MAX_DEPTH;
+    public static final int MAX_TOTAL_DEPTH = 3 * MAX_DEPTH;
 
     /** A level takes two arrays if its type is sealed. Codecs count for themselves, except in what they skip. */
     private static final int MAX_NESTING = 3 * MAX_TOTAL_DEPTH + 10;

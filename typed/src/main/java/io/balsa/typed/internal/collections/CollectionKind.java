@@ -1,5 +1,6 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
+import io.balsa.typed.internal.base.JavaTypes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +36,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The collections and maps that a snapshot can restore. A message names no kind, so its reader makes the first one that
  * fits the declared type. Those keep their order, which is then the same on all members.
  */
-enum CollectionKind {
+public enum CollectionKind {
     ARRAY_LIST(1, ArrayList.class),
     LINKED_HASH_SET(2, LinkedHashSet.class),
     LINKED_HASH_MAP(3, LinkedHashMap.class),
@@ -87,9 +88,9 @@ enum CollectionKind {
             "kotlin.collections.EmptyMap", COLLECTIONS_MAP);
 
     /** Its number in snapshots, which is its position counted from 1. It never changes. */
-    final int code;
+    public final int code;
 
-    final Class<?> type;
+    public final Class<?> type;
 
     CollectionKind(int code, Class<?> type) {
         this.code = code;
@@ -103,7 +104,7 @@ enum CollectionKind {
     }
 
     /** Null for a view, a subclass, or a class that is not listed. */
-    static CollectionKind ofClass(Class<?> type) {
+    public static CollectionKind ofClass(Class<?> type) {
         CollectionKind listed = BY_CLASS.get(type);
         return listed != null
                 ? listed
@@ -111,14 +112,14 @@ enum CollectionKind {
     }
 
     /** Like {@link #ofClass}, but a subclass of the application has the kind that it extends. */
-    static CollectionKind ofAncestor(Class<?> type) {
+    public static CollectionKind ofAncestor(Class<?> type) {
         CollectionKind kind = ofClass(type);
-        return kind != null || TypeWalk.isOfJdk(type) ? kind : ofAncestor(type.getSuperclass());
+        return kind != null || JavaTypes.isOfJdk(type) ? kind : ofAncestor(type.getSuperclass());
     }
 
     /** Like {@link #ofClass}. The lists of {@code List.of} and {@code Stream.toList} have one class. */
     @SuppressWarnings("ReferenceEquality") // List.copyOf returns its argument if that rejects null.
-    static CollectionKind of(Object value) {
+    public static CollectionKind of(Object value) {
         CollectionKind kind = ofClass(value.getClass());
         return kind == IMMUTABLE_LIST
                         && value instanceof List<?> list
@@ -127,38 +128,38 @@ enum CollectionKind {
                 : kind;
     }
 
-    static CollectionKind ofCode(int code) {
+    public static CollectionKind ofCode(int code) {
         return ALL.get(code - 1);
     }
 
     /** The kind that messages use for a declared type. */
-    static Optional<CollectionKind> firstFor(Class<?> declared) {
+    public static Optional<CollectionKind> firstFor(Class<?> declared) {
         return ALL.stream().filter(kind -> declared.isAssignableFrom(kind.type)).findFirst();
     }
 
-    boolean isImmutable() {
+    public boolean isImmutable() {
         return type.isInterface();
     }
 
-    boolean isSorted() {
+    public boolean isSorted() {
         return SortedSet.class.isAssignableFrom(type)
                 || SortedMap.class.isAssignableFrom(type)
                 || this == PRIORITY_QUEUE;
     }
 
     /** Whether a comparator or the order of an enum decides the order of its keys. */
-    boolean sortsByKey() {
+    public boolean sortsByKey() {
         return isSorted() || this == ENUM_MAP || this == ENUM_SET;
     }
 
     /** Whether its order is a part of its content. That of a priority queue is, since it breaks ties. */
-    boolean storesOrder() {
+    public boolean storesOrder() {
         return this == PRIORITY_QUEUE
                 || !(isHashed() || sortsByKey() || this == COLLECTIONS_SET || this == COLLECTIONS_MAP);
     }
 
     /** An estimate, without the items themselves. */
-    long heapBytes(int size) {
+    public long heapBytes(int size) {
         if (Map.class.isAssignableFrom(type) || Set.class.isAssignableFrom(type)) {
             return 72 + (isImmutable() ? 16L : this == ENUM_SET ? 0L : 48L) * size;
         }
@@ -167,7 +168,7 @@ enum CollectionKind {
     }
 
     /** Whether equal collections may iterate in different orders. */
-    boolean isHashed() {
+    public boolean isHashed() {
         return this == HASH_SET
                 || this == HASH_MAP
                 || this == CONCURRENT_HASH_MAP
@@ -181,7 +182,7 @@ enum CollectionKind {
      * @param order for a sorted kind; null for the natural one
      */
     @SuppressWarnings({"unchecked", "rawtypes", "JdkObsolete"}) // The application has chosen these classes.
-    Object create(Class keyType, Comparator order) {
+    public Object create(Class keyType, Comparator order) {
         return switch (this) {
             case ARRAY_LIST, ARRAY_AS_LIST, IMMUTABLE_LIST, STREAM_LIST, COLLECTIONS_LIST -> new ArrayList<>();
             case LINKED_HASH_SET -> new LinkedHashSet<>();
@@ -207,7 +208,7 @@ enum CollectionKind {
     }
 
     /** Turns what {@link #create} has returned into this kind. */
-    Object complete(Object filled) {
+    public Object complete(Object filled) {
         return switch (filled) {
             case List<?> list when this == IMMUTABLE_LIST -> List.copyOf(list);
             case List<?> list when this == STREAM_LIST -> list.stream().toList();

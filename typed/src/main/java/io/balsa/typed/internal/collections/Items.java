@@ -1,5 +1,6 @@
-package io.balsa.typed.internal.codec;
+package io.balsa.typed.internal.collections;
 
+import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -12,33 +13,33 @@ import java.util.Map;
  * @param values null for a collection
  */
 @SuppressWarnings("unchecked") // Items go only into a collection of the type that they came from.
-record Items(List<Object> keys, List<Object> values) {
-    static Items of(Object collection) {
+public record Items(List<Object> keys, List<Object> values) {
+    public static Items of(Object collection) {
         return new Items(
                 new ArrayList<>(keysOf(collection)),
                 collection instanceof Map<?, ?> map ? new ArrayList<>(map.values()) : null);
     }
 
     /** The elements of a collection, or the keys of a map. */
-    static Collection<Object> keysOf(Object collection) {
+    public static Collection<Object> keysOf(Object collection) {
         return collection instanceof Map ? ((Map<Object, ?>) collection).keySet() : (Collection<Object>) collection;
     }
 
-    static int sizeOf(Object collection) {
+    public static int sizeOf(Object collection) {
         return collection instanceof Map<?, ?> map ? map.size() : ((Collection<?>) collection).size();
     }
 
-    int size() {
+    public int size() {
         return keys.size();
     }
 
     /** Whether a collection has these very keys, in this order. */
-    boolean haveOrderOf(Object collection) {
+    public boolean haveOrderOf(Object collection) {
         return sizeOf(collection) == size() && areSame(keys, keysOf(collection));
     }
 
     /** Whether a collection has these very keys and values, in this order. */
-    boolean areThoseOf(Object collection) {
+    public boolean areThoseOf(Object collection) {
         return haveOrderOf(collection) && (values == null || areSame(values, ((Map<?, ?>) collection).values()));
     }
 
@@ -49,7 +50,7 @@ record Items(List<Object> keys, List<Object> values) {
     }
 
     /** Makes these the content of a collection, and returns that. */
-    Object copyInto(Object target) {
+    public Object copyInto(Object target) {
         if (target instanceof Map) {
             Map<Object, Object> map = (Map<Object, Object>) target;
             map.clear();

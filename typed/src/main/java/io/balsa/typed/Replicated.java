@@ -104,7 +104,7 @@ public final class Replicated<S> implements AutoCloseable {
         GroupSchema offered = layer.build().offered();
         return Stream.concat(
                         offered.without(adopted).texts().stream().map(line -> "+ " + line),
-                        adopted.without(offered).texts().stream().map(line -> "- " + line))
+                        adopted.droppedBy(offered).texts().stream().map(line -> "- " + line))
                 .toList();
     }
 

@@ -15,8 +15,8 @@ public interface Timed {
      * All members get the same calls. It may change the state, under the rules of {@link Command#apply}.
      *
      * @param index the index in the log. It is larger at each call, so it can serve as a fencing token
-     * @param timeMillis the group's own time. It begins near 0, never goes back, and pauses while there is no
-     *     leader. If you need the calendar time, put it into the command
+     * @param timeMillis the group's own time. It begins near 0, or at the time that an import has given. It never goes
+     *     back, and pauses while there is no leader. If you need the calendar time, put it into the command
      */
     void advance(long index, long timeMillis);
 

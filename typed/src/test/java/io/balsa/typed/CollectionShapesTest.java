@@ -67,6 +67,7 @@ class CollectionShapesTest {
                 Collections.unmodifiableCollection(Collections.unmodifiableList(filled(new ArrayList<>()))),
                 Collections.unmodifiableSet(filled(new HashSet<>())),
                 Collections.unmodifiableSet(Set.of("ann")),
+                Collections.unmodifiableCollection(Set.of("ann")),
                 Collections.unmodifiableSet(filled(new TreeSet<>(String.CASE_INSENSITIVE_ORDER))),
                 Collections.unmodifiableSequencedSet(filled(new LinkedHashSet<>())),
                 Collections.unmodifiableSortedSet(filled(new TreeSet<>(Comparator.<String>reverseOrder()))),

@@ -9,6 +9,7 @@ import io.balsa.typed.internal.state.TypedState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,7 +107,53 @@ class ConversionTest {
 
         assertThat(state.plan().command()).isEmpty();
         assertThat(state.plan().obstacle().orElseThrow())
-                .contains("Store.byKey: it would keep only 1 of its 2 entries, since its keys differ by a retired");
+                .contains("Store.byKey: it would keep only 1 of its 2 entries. Its keys may differ only by a member");
+    }
+
+    @StoredAs("Key")
+    record OtherKey(String id, @Retired int shard, String zone) {}
+
+    @StoredAs("Store")
+    static final class RekeyedStore extends Holders<OtherKey, LargerCell> {
+        OtherKey[] array = {};
+        UUID id;
+    }
+
+    @Test
+    void itAlsoStaysIfTheKeyGainsAnotherComponent() {
+        LargerStore store = new LargerStore();
+        store.byKey.put(new LongerKey("a", 1), null);
+        store.byKey.put(new LongerKey("a", 2), null);
+        var state = restored(Schema.of(RekeyedStore::new), Snapshots.write(Schema.of(LargerStore::new), store));
+
+        assertThat(state.plan().obstacle().orElseThrow()).contains("Store.byKey: it would keep only 1 of its 2");
+        state.apply(state.plan().command().orElseThrow());
+        assertThat(state.value().byKey).containsOnlyKeys(new OtherKey("a", 1, null), new OtherKey("a", 2, null));
+    }
+
+    static class Evicting<K> {
+        int limit = 9;
+        final Map<K, Long> recent = new LinkedHashMap<>() {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<K, Long> eldest) {
+                return size() > limit;
+            }
+        };
+    }
+
+    static final class Cache extends Evicting<LongerKey> {}
+
+    @StoredAs("Cache")
+    static final class ShrinkingCache extends Evicting<ShorterKey> {}
+
+    @Test
+    void aRehearsalLeavesAMapThatIsAboveItsLimitAsItWas() {
+        var state = restored(Schema.of(ShrinkingCache::new), Snapshots.write(Schema.of(Cache::new), new Cache()));
+        List.of("a", "b", "c").forEach(id -> state.value().recent.put(new ShorterKey(id, 1), 1L));
+        state.value().limit = 1;
+
+        assertThat(state.plan().obstacle().orElseThrow()).contains("Cache.recent: a restore would evict");
+        assertThat(state.value().recent).hasSize(3);
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -135,9 +136,78 @@ class ObjectsInCallsTest {
         }
     }
 
+    record Nodes(List<Node> nodes) implements Command<Till, Void> {
+        @Override
+        public Void apply(Till till) {
+            return null;
+        }
+    }
+
+    record Unfold(int levels) implements Command<Till, Node> {
+        @Override
+        public Node apply(Till till) {
+            Node top = null;
+            for (int i = 0; i < levels; i++) {
+                Node next = new Node();
+                next.left = top;
+                next.right = top;
+                top = next;
+            }
+            return top;
+        }
+    }
+
+    @Test
+    void aCallerOfFormat1LosesAResultWhoseCopiesWouldFillTheHeap() {
+        Schema<Till> schema = Schema.of(Till::new, Unfold.class);
+        // In CBOR: [1, "Unfold", {"levels": 60}].
+        byte[] response = Snapshots.adopted(schema, new Till())
+                .apply(HexFormat.of().parseHex("830166556e666f6c64a1666c6576656c73183c"));
+
+        assertThatThrownBy(() -> Calls.formatOf(schema).result(new Unfold(60), response))
+                .hasMessageContaining("repeats shared objects too often");
+    }
+
+    record View(Line last, List<Line> lines) {}
+
+    record Show() implements Command<Till, View> {
+        @Override
+        public View apply(Till till) {
+            throw new UnsupportedOperationException("only the caller has this build");
+        }
+    }
+
+    @StoredAs("View")
+    record LargerView(Basket basket, Line last, List<Line> lines) {}
+
+    @StoredAs("Show")
+    record ShowMore() implements Command<Till, LargerView> {
+        @Override
+        public LargerView apply(Till till) {
+            Basket basket = new Basket();
+            for (int count = 1; count <= 3; count++) {
+                basket.lines.add(new Line());
+                basket.lines.getLast().count = count;
+                basket.lines.getLast().basket = basket;
+            }
+            return new LargerView(basket, basket.lines.getLast(), basket.lines);
+        }
+    }
+
+    @Test
+    void anObjectArrivesAlsoIfItCameFirstInAComponentThatTheCallerLacks() {
+        var member = Snapshots.adopted(Schema.of(Till::new, ShowMore.class), new Till());
+
+        View view = Calls.call(Schema.of(Till::new, Show.class), member, new Show());
+
+        assertThat(view.lines()).extracting(line -> line.count).containsExactly(1, 2, 3);
+        assertThat(view.lines().getLast()).isSameAs(view.last());
+        assertThat(view.last().basket.lines).isEqualTo(view.lines());
+    }
+
     @Test
     void aGraphThatNoHashCodeCouldWalkIsRefused() {
-        Schema<Till> schema = Schema.of(Till::new, Graph.class);
+        Schema<Till> schema = Schema.of(Till::new, Graph.class, Nodes.class);
         Node top = new Node();
         Graph graph = new Graph(new LinkedHashSet<>(List.of(top)));
         Node last = top;
@@ -147,6 +217,13 @@ class ObjectsInCallsTest {
             last = last.left;
         }
         assertThatThrownBy(() -> validate(schema, graph)).hasMessageContaining("shared on too many paths");
+
+        List<Node> chain = new ArrayList<>(List.of(new Node()));
+        for (int i = 0; i < 1_000; i++) {
+            chain.add(new Node());
+            chain.getLast().left = chain.get(i);
+        }
+        assertThatThrownBy(() -> validate(schema, new Nodes(chain))).hasMessageContaining("in a chain of that length");
 
         top.left = top;
         top.right = null;
@@ -266,15 +343,15 @@ class ObjectsInCallsTest {
         Schema<Shop> SCHEMA = Schema.of(Shop::new, Enrol.class);
     }
 
-    private static TypedState<New.Shop> beforeTheAdoption() {
+    private static <S> TypedState<S> beforeTheAdoption(Schema<S> next) {
         Old.Shop shop = new Old.Shop();
         shop.customers.add(new Old.Customer());
-        return Snapshots.restored(New.SCHEMA, Snapshots.write(Old.SCHEMA, shop));
+        return Snapshots.restored(next, Snapshots.write(Old.SCHEMA, shop));
     }
 
     @Test
     void aFieldThatTheSenderLacksGetsTheValueThatTheAdoptionRecorded() {
-        TypedState<New.Shop> adopting = beforeTheAdoption();
+        TypedState<New.Shop> adopting = beforeTheAdoption(New.SCHEMA);
         adopting.apply(adopting.plan().command().orElseThrow());
         TypedState<New.Shop> member = Snapshots.restored(New.SCHEMA, Snapshots.write(adopting));
         New.Customer inactive = new New.Customer();
@@ -291,17 +368,44 @@ class ObjectsInCallsTest {
         assertThat(customers.get(2)).usingRecursiveComparison().isEqualTo(inactive);
     }
 
+    interface Limited {
+        final class Customer {
+            String name;
+            int limit = 500;
+            Integer discount;
+            List<String> notes = new ArrayList<>();
+        }
+
+        final class Shop {
+            final List<Customer> customers = new ArrayList<>();
+        }
+
+        record Enrol(Customer customer) implements Command<Shop, Boolean> {
+            @Override
+            public Boolean apply(Shop shop) {
+                return shop.customers.add(customer);
+            }
+        }
+
+        Schema<Shop> SCHEMA = Schema.of(Shop::new, Enrol.class);
+
+        static Enrol enrol(int limit, Integer discount) {
+            Customer customer = new Customer();
+            customer.limit = limit;
+            customer.discount = discount;
+            return new Enrol(customer);
+        }
+    }
+
     @Test
     void oldAndNewMembersAgreeThatOnlyAValueUsesANewField() {
-        New.Customer empty = new New.Customer();
-        empty.isActive = false;
-        empty.id = null;
-        empty.roles.clear();
-
-        for (TypedState<?> member : List.of(beforeTheAdoption(), Snapshots.adopted(Old.SCHEMA, new Old.Shop()))) {
-            assertThat(Calls.call(New.SCHEMA, member, new New.Enrol(empty))).isTrue();
-            assertThatThrownBy(() -> Calls.call(New.SCHEMA, member, new New.Enrol(new New.Customer())))
-                    .isInstanceOf(NotAppliedException.class);
+        for (TypedState<?> member : List.of(beforeTheAdoption(Limited.SCHEMA), beforeTheAdoption(Old.SCHEMA))) {
+            assertThat(Calls.call(Limited.SCHEMA, member, Limited.enrol(0, null)))
+                    .isTrue();
+            for (Limited.Enrol using : List.of(Limited.enrol(500, null), Limited.enrol(0, 0))) {
+                assertThatThrownBy(() -> Calls.call(Limited.SCHEMA, member, using))
+                        .isInstanceOf(NotAppliedException.class);
+            }
         }
     }
 }

@@ -4,14 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.internal.base.logging.CapturedLog;
+import io.balsa.typed.internal.member.TypedLayer;
+import io.balsa.typed.internal.state.BuildSchema;
+import io.balsa.typed.internal.state.SchemaAccess;
 import io.balsa.typed.internal.state.TypedState;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +39,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A build that orders a collection in another way gives all members the same state, or fails by name. */
-@SuppressWarnings("UnusedVariable") // Only snapshots read some fields.
+@SuppressWarnings({"UnusedVariable", "JdkObsolete"}) // Only snapshots read some fields.
 class OrderChangesTest {
     enum Lane {
         PHONE,
@@ -127,7 +135,11 @@ class OrderChangesTest {
                 Arguments.of("Desk.waiting", waiting(LinkedHashMap::new), waiting(TreeMap::new)),
                 Arguments.of("Desk.waiting", waiting(TreeMap::new), waiting(HashMap::new)),
                 Arguments.of("Desk.sums", sums(HashMap::new), sums(TreeMap::new)),
-                Arguments.of("Desk.jobs", waiting(HashMap::new), jobs(Comparator.comparing(Job::id))));
+                Arguments.of("Desk.jobs", waiting(HashMap::new), jobs(Comparator.comparing(Job::id))),
+                Arguments.of(
+                        "Desk.jobs",
+                        (Supplier<Object>) () -> new First(new HashMap<>(), new LinkedList<>(), null),
+                        jobs(Comparator.comparing(Job::id))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -249,6 +261,48 @@ class OrderChangesTest {
 
         assertThat(Snapshots.digest(member)).isEqualTo(before);
         assertThat(member.value().open).extracting(it -> it.lane).containsExactly("fast", "slow");
+    }
+
+    @Test
+    void anAdoptionThatMeetsTwoEqualKeysLosesNeither() {
+        var member = Snapshots.restored(
+                Schema.of(() -> new LanedTasks(Comparator.nullsLast(Comparator.naturalOrder()))), Tasks.snapshot(1, 2));
+        byte[] adoption = member.plan().command().orElseThrow();
+        member.value().open.last().id = 1;
+
+        member.apply(adoption);
+
+        assertThat(member.value().open).hasSize(2);
+        assertThat(member.plan().obstacle().orElseThrow()).contains("Tasks.open: it no longer finds");
+    }
+
+    record Open(EnumSet<Lane> lanes) implements Command<Tasks, Void> {
+        @Override
+        public Void apply(Tasks tasks) {
+            return null;
+        }
+    }
+
+    @StoredAs("Open")
+    record OpenMore(EnumSet<Extended> lanes) implements Command<Tasks, Void> {
+        @Override
+        public Void apply(Tasks tasks) {
+            return null;
+        }
+    }
+
+    @Test
+    void aConstantThatOnlyCommandsSortWaitsForItsFirstUse() throws IOException {
+        BuildSchema<Tasks> next = SchemaAccess.buildOf(Schema.of(Tasks::new, OpenMore.class));
+        TypedLayer<Tasks> layer = new TypedLayer<>(next);
+        TypedState<Tasks> member = layer.get();
+
+        member.readState(new DataInputStream(
+                new ByteArrayInputStream(Snapshots.write(Schema.of(Tasks::new, Open.class), new Tasks()))));
+        member.restored();
+
+        assertThat(layer.adopted().texts()).contains("order of Lane in Open.lanes = PHONE < MAIL < CHAT");
+        assertThat(next.isDueFrom(layer.adopted())).isFalse();
     }
 
     @Test

@@ -202,7 +202,41 @@ class SharedValuesTest {
         assertThat(restored.getLast()).isInstanceOf(Voided.class).isNotSameAs(Stage.VOID);
     }
 
+    static final class Early {
+        static final Schema<Holder> SCHEMA = Schema.of(Holder::new);
+        static final Open OPEN = new Open();
+
+        static final class Open {}
+
+        static final class Holder {
+            Open stage;
+        }
+
+        private Early() {}
+    }
+
+    @Test
+    void aSingletonMayBeDeclaredAfterItsSchema() {
+        Early.Holder holder = new Early.Holder();
+        holder.stage = Early.OPEN;
+
+        assertThat(Snapshots.copy(Early.SCHEMA, holder).stage).isSameAs(Early.OPEN);
+    }
+
     sealed interface Mode {}
+
+    static final class Flat implements Mode {
+        static final Flat STANDARD = of(5);
+        long cents;
+
+        private Flat() {}
+
+        static Flat of(long cents) {
+            Flat flat = new Flat();
+            flat.cents = cents;
+            return flat;
+        }
+    }
 
     static final class Strict implements Mode {
         static final Strict INSTANCE = new Strict();
@@ -218,7 +252,56 @@ class SharedValuesTest {
     @Test
     void aSingletonWithFieldsIsRefusedInANewGroup() {
         assertThatThrownBy(() -> Snapshots.adopted(Schema.of(Settings::new), new Settings()))
-                .hasMessageStartingWith("Strict: a restore would make a second instance");
+                .hasMessageStartingWith("Strict: a restore would make a second instance")
+                .hasMessageNotContaining("Flat");
+    }
+
+    record Offer(List<Long> prices) {
+        Offer {
+            prices = Collections.unmodifiableList(prices);
+        }
+    }
+
+    static final class Player {
+        Team team;
+    }
+
+    record Team(List<Player> players) {
+        Team {
+            players = Collections.unmodifiableList(new ArrayList<>(players));
+        }
+    }
+
+    static final class Market {
+        final List<Offer> offers = new ArrayList<>();
+        Team team;
+    }
+
+    @Test
+    void viewsOfOneImmutableListDoNotRepeatIt() {
+        List<Long> prices = IntStream.range(0, 1_000).mapToObj(i -> (long) i).toList();
+        Market market = new Market();
+        IntStream.range(0, 100).forEach(_ -> market.offers.add(new Offer(prices)));
+
+        assertThat(Snapshots.write(Schema.of(Market::new), market).length).isLessThan(10_000);
+        assertThat(Snapshots.copy(Schema.of(Market::new), market)
+                        .offers
+                        .getLast()
+                        .prices())
+                .isEqualTo(prices);
+    }
+
+    @Test
+    void aRecordThatCopiesIntoAViewWorksExceptInACycle() {
+        Market market = new Market();
+        market.team = new Team(List.of(new Player()));
+        assertThat(Snapshots.copy(Schema.of(Market::new), market).team.players())
+                .hasSize(1);
+
+        market.team.players().getFirst().team = market.team;
+
+        assertThatThrownBy(() -> Snapshots.write(Schema.of(Market::new), market))
+                .hasMessageStartingWith("Player.team: its object is shared with a record whose constructor copies");
     }
 
     static final class Views {

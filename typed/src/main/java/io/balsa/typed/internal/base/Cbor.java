@@ -3,15 +3,19 @@ package io.balsa.typed.internal.base;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.util.JsonRecyclerPools;
 import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.cbor.CBORWriteFeature;
 
@@ -30,6 +34,8 @@ public final class Cbor {
 
     /** Strings have no limit, since whatever was written must be readable. A message bounds its own by its size. */
     private static final CBORFactory FACTORY = CBORFactory.builder()
+            // A pool would keep the buffer of the longest string. MessageStreams reuses the small ones.
+            .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_NESTING)
                     .maxNameLength(MAX_NAME_CHARS)
@@ -73,6 +79,23 @@ public final class Cbor {
 
     public static JsonParser parser(byte[] bytes) {
         return FACTORY.createParser(ObjectReadContext.empty(), bytes);
+    }
+
+    public static JsonParser parser(byte[] bytes, int offset) {
+        return FACTORY.createParser(ObjectReadContext.empty(), bytes, offset, bytes.length - offset);
+    }
+
+    /** Where each map begins, in their order. */
+    public static List<Integer> offsetsOfMaps(byte[] bytes) {
+        List<Integer> offsets = new ArrayList<>();
+        try (JsonParser from = parser(bytes)) {
+            for (JsonToken token = from.nextToken(); token != null; token = from.nextToken()) {
+                if (token == JsonToken.START_OBJECT) {
+                    offsets.add((int) from.currentTokenLocation().getByteOffset());
+                }
+            }
+        }
+        return offsets;
     }
 
     public static JsonParser parser(InputStream input) {

@@ -7,12 +7,11 @@ public final class CallBudget {
     private static final long BASE_HEAP_BYTES = 32 << 20;
     private static final int HEAP_BYTES_PER_BYTE = 16;
 
-    /** A {@code hashCode} visits a shared object once per path to it, and a few bytes can make many paths. */
+    /** Code such as {@code hashCode} visits a shared object once per path to it, and few bytes can make many paths. */
     private static final long MAX_UNFOLDED_VALUES = 1 << 24;
 
     private long heapBytesLeft;
     private long unfoldedValues;
-    private boolean comparesObjects;
 
     public CallBudget(int callBytes) {
         heapBytesLeft = BASE_HEAP_BYTES + (long) HEAP_BYTES_PER_BYTE * callBytes;
@@ -27,25 +26,14 @@ public final class CallBudget {
     }
 
     void chargeReference(long valuesOfTarget) {
-        // Beyond the limit, the exact number does not matter, and it could overflow.
-        unfoldedValues += Math.min(valuesOfTarget, MAX_UNFOLDED_VALUES);
-        requireFewPaths();
-    }
-
-    void noteComparedObjects() {
-        comparesObjects = true;
-        requireFewPaths();
+        unfoldedValues += valuesOfTarget;
+        if (unfoldedValues > MAX_UNFOLDED_VALUES) {
+            throw new UnfitValueException("its objects are shared on too many paths; refer to them by IDs");
+        }
     }
 
     /** How many values were read, if each reference counts as its target. */
     long unfoldedValues() {
         return unfoldedValues;
-    }
-
-    private void requireFewPaths() {
-        if (comparesObjects && unfoldedValues > MAX_UNFOLDED_VALUES) {
-            throw new UnfitValueException("its sets or maps compare objects that are shared on too many paths; hold"
-                    + " them in lists, or refer to them by IDs");
-        }
     }
 }

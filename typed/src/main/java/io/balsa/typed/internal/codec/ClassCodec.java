@@ -1,7 +1,6 @@
 package io.balsa.typed.internal.codec;
 
 import io.balsa.typed.internal.base.Cbor;
-import io.balsa.typed.internal.base.JavaTypes;
 import io.balsa.typed.internal.base.MessageStreams;
 import io.balsa.typed.internal.base.UnfitValueException;
 import io.balsa.typed.internal.collections.CollectionChecks;
@@ -78,11 +77,7 @@ public final class ClassCodec extends MutableCodec {
 
     @Override
     boolean is(Content content) {
-        return switch (content) {
-            case MUTABLE_OBJECTS, OBJECTS_OF_CLASSES -> true;
-            case COMPARED_OBJECTS -> Comparable.class.isAssignableFrom(type) || JavaTypes.hasOwnEquality(type);
-            case OWN_ORDER -> false;
-        };
+        return super.is(content) || content == Content.OBJECTS_OF_CLASSES;
     }
 
     /** Writes some fields as the constructor makes them, which also checks the classes behind their interfaces. */
@@ -127,7 +122,7 @@ public final class ClassCodec extends MutableCodec {
                     MemberList.writeByName(
                             finalFirst,
                             message,
-                            member -> member.isRetired() || (!message.listsEmptyFields() && isEmpty(member, value)),
+                            member -> member.isRetired() ? 0 : isEmpty(member, value) ? message.timesOfEmptyField() : 1,
                             member -> write(member, value, made, out));
                 }
             }

@@ -32,8 +32,6 @@ public abstract class Codec {
     enum Content {
         MUTABLE_OBJECTS,
         OBJECTS_OF_CLASSES,
-        /** Objects whose {@code hashCode} or {@code compareTo} is the application's. */
-        COMPARED_OBJECTS,
         /** A collection whose comparator is the application's, and so may read any field. */
         OWN_ORDER
     }

@@ -38,7 +38,7 @@ final class CollectionCodec extends MutableCodec {
 
     private record SortedItem<T>(long key, T item) {}
 
-    private final Class<?> declared;
+    final Class<?> declared;
     private final Class<?> keyType;
     final Codec keys;
 
@@ -259,9 +259,6 @@ final class CollectionCodec extends MutableCodec {
         Items items = newItems();
         Map<Integer, Integer> keysByHash =
                 in.isUntrusted() && isKeyed && !NATURALLY_SORTED.contains(keyType) ? new HashMap<>() : null;
-        if (keysByHash != null && (hasOwnOrder || keys.mayHold(Content.COMPARED_OBJECTS))) {
-            ((MessageReader) in).noteComparedObjects();
-        }
         while (in.nextElement()) {
             items.keys().add(keys.read(in));
             if (values != null) {
@@ -276,13 +273,8 @@ final class CollectionCodec extends MutableCodec {
 
     /** A hash table compares keys with the same hash code one by one. */
     private static void countHash(Object key, Map<Integer, Integer> keysByHash) {
-        int hash;
-        try {
-            hash = Objects.hashCode(key);
-        } catch (RuntimeException | StackOverflowError _) {
-            // The key is unfinished, or else the filling reports this.
-            hash = 0;
-        }
+        // An unfinished key may throw. If it still does at the end, the filling reports that.
+        int hash = CollectionChecks.attempt(() -> Objects.hashCode(key), 0);
         if (keysByHash.merge(hash, 1, Integer::sum) > MAX_EQUAL_HASHES) {
             throw new UnfitValueException("more than " + MAX_EQUAL_HASHES + " of its keys have the same hash code");
         }
@@ -331,7 +323,11 @@ final class CollectionCodec extends MutableCodec {
             Object converted = conversion.applyAtSameDepth(inner, this);
             return converted == inner ? value : view.wrap(converted);
         }
-        boolean isRekeyed = CollectionChecks.isKeyed(value) && (hasOwnOrder || conversion.affects(keys));
+        if (Items.sizeOf(value) == 0) {
+            return value;
+        }
+        boolean isResorted = hasOwnOrder && conversion.resorts(this);
+        boolean isRekeyed = CollectionChecks.isKeyed(value) && (isResorted || conversion.affects(keys));
         if (!isRekeyed && isMutable(value) && (value instanceof Map || value instanceof List)) {
             convertInPlace(value, conversion);
             return value;
@@ -342,7 +338,7 @@ final class CollectionCodec extends MutableCodec {
             items.values().replaceAll(held -> conversion.apply(held, values));
         }
         boolean isUnchanged = items.areThoseOf(value);
-        if (isRekeyed && (!isUnchanged || hasOwnOrder || keys.mayHold(Content.MUTABLE_OBJECTS))) {
+        if (isRekeyed && (!isUnchanged || isResorted || keys.mayHold(Content.MUTABLE_OBJECTS))) {
             return conversion.rekey(value, this, items);
         }
         if (!isUnchanged && !isMutable(value)) {

@@ -58,7 +58,7 @@ public final class ContentDigest {
     private final IdentityHashMap<Object, LinkedObject> linkedByValue = new IdentityHashMap<>();
     private final List<LinkedObject> linked = new ArrayList<>();
     private final Set<Object> shared = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final ViewOpener opener = new ViewOpener();
+    final ViewOpener opener = new ViewOpener();
     private Runnable onProgress = () -> {};
     private boolean checksKeys;
     private int round;

@@ -45,6 +45,9 @@ public final class Conversion {
      */
     public record InitialValues(Map<String, byte[]> values, Predicate<SchemaLine> schema) {}
 
+    /** @param levels how many levels lie below it */
+    private record Converted(Object value, int levels) {}
+
     private enum Walk {
         /** A survey that also checks the keys of the collections which an undo would fill. */
         CHECKING_SURVEY,
@@ -79,7 +82,7 @@ public final class Conversion {
     private Set<Object> visited;
 
     /** The immutable values of the current walk that must stay one object, with what they have become. */
-    private Map<Object, Object> converted;
+    private Map<Object, Converted> converted;
 
     /** The path of the innermost member whose value is being converted. */
     private String member;
@@ -89,6 +92,9 @@ public final class Conversion {
 
     /** Counted from the nearest object of a class, so that it does not depend on the order of the walk. */
     private int depth;
+
+    /** The largest such depth within the current value. */
+    private int deepest;
 
     public Conversion(
             Object state,
@@ -184,11 +190,13 @@ public final class Conversion {
             return;
         }
         int outerDepth = depth;
+        int outerDeepest = deepest;
         depth = 0;
         nestedObjects++;
         fields.run();
         nestedObjects--;
         depth = outerDepth;
+        deepest = outerDeepest;
     }
 
     /**
@@ -198,11 +206,13 @@ public final class Conversion {
     Object rekey(Object collection, CollectionCodec codec, Items items) {
         if (isSurvey()) {
             requireUndo();
+            // An undo must bring it back. A misplaced key may depend on a field in which the members differ until the
+            // adoption, so that stops only a rehearsal.
+            CollectionChecks.requireRefillKeepsAll(collection);
             if (walk == Walk.CHECKING_SURVEY) {
-                // An undo could not bring such a collection back.
                 CollectionChecks.requireFindsItsKeys(collection);
             }
-            int minSize = codec.minSizeOf(items, before);
+            int minSize = codec.minSizeOf(Items.of(collection), before);
             if (minSize < items.size()) {
                 minSizes.put(collection, minSize);
             }
@@ -237,10 +247,13 @@ public final class Conversion {
         return after.test(line);
     }
 
-    /** A comparator of the application may read any field, so each change concerns its collection. */
     boolean affects(Codec codec) {
-        return affected.computeIfAbsent(
-                codec, _ -> codec.mayHold(Codec.Content.OWN_ORDER) || codec.hasLine(this::changes));
+        return affected.computeIfAbsent(codec, _ -> resorts(codec) || codec.hasLine(this::changes));
+    }
+
+    /** A comparator of the application may read any field, so from format 2 on, each change concerns its collection. */
+    boolean resorts(Codec codec) {
+        return after.test(SchemaLine.FORMAT_2) && codec.mayHold(Codec.Content.OWN_ORDER);
     }
 
     /** Like {@link #apply}, for the value of a member. */
@@ -258,14 +271,19 @@ public final class Conversion {
 
     /** Returns the converted value, which is the same object unless it is immutable and has changed. */
     Object apply(Object value, Codec codec) {
-        if (value != null && depth == Cbor.MAX_DEPTH) {
-            throw new NotInSchemaException("values that are nested more than " + Cbor.MAX_DEPTH + " levels deep");
-        }
+        reach(value == null ? depth : depth + 1);
         values++;
         depth++;
         Object result = applyAtSameDepth(value, codec);
         depth--;
         return result;
+    }
+
+    private void reach(int level) {
+        if (level > Cbor.MAX_DEPTH) {
+            throw new NotInSchemaException("values that are nested more than " + Cbor.MAX_DEPTH + " levels deep");
+        }
+        deepest = Math.max(deepest, level);
     }
 
     /** Like {@link #apply}, for a value of a sealed type whose subtype has been found. */
@@ -281,17 +299,21 @@ public final class Conversion {
         if (codec instanceof VariantCodec) {
             return codec.convert(value, this);
         }
-        Object known = converted.isEmpty() ? null : converted.get(value);
+        Converted known = converted.isEmpty() ? null : converted.get(value);
         if (known != null) {
-            return known;
+            reach(depth + known.levels());
+            return known.value();
         }
         long valuesBefore = values;
+        int deepestBefore = deepest;
+        deepest = depth;
         Object result = codec.convert(value, this);
         if (values - valuesBefore >= LARGE_VALUES
                 || (result != value && codec.mayHold(Codec.Content.MUTABLE_OBJECTS))) {
             values = valuesBefore;
-            converted.put(value, result);
+            converted.put(value, new Converted(result, deepest - depth));
         }
+        deepest = Math.max(deepest, deepestBefore);
         return result;
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
@@ -93,11 +94,12 @@ final class MemberList {
         return hash;
     }
 
+    /** @param times how often the map has a member */
     static void writeByName(
-            List<StoredMember> order, MessageWriter out, Predicate<StoredMember> isOmitted, Action writeValue) {
+            List<StoredMember> order, MessageWriter out, ToIntFunction<StoredMember> times, Action writeValue) {
         out.startMap();
         for (StoredMember member : order) {
-            if (!isOmitted.test(member)) {
+            for (int left = times.applyAsInt(member); left > 0; left--) {
                 out.to.writeName(member.tag());
                 run(writeValue, member);
             }
@@ -142,7 +144,7 @@ final class MemberList {
                 in.member = member.path();
                 run(readValue, member);
             } else {
-                in.skipUnknown(owner + "." + tag, isOfClass && !tag.equals(MessageWriter.REFERENCE));
+                in.skipUnknown(owner, tag, isOfClass);
             }
         }
         in.member = outer;

@@ -5,6 +5,7 @@ import io.balsa.typed.internal.base.MessageStreams;
 import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonParser;
@@ -22,6 +23,9 @@ public final class MessageReader extends ValueReader {
 
         /** How many values it has if each reference counts as its target; 0 while it is being read. */
         long unfoldedValues;
+
+        /** How many levels lie below it, if each reference counts as its target. */
+        int levels;
 
         ReadObject(Object value, Codec codec) {
             this.value = value;
@@ -45,6 +49,12 @@ public final class MessageReader extends ValueReader {
 
     private int maps;
 
+    /** The bytes of a result, in which a reference may lead into a member that was skipped; otherwise null. */
+    private byte[] result;
+
+    /** Where the maps begin in those bytes; null until a reference needs it. */
+    private List<Integer> mapOffsets;
+
     private MessageReader(
             JsonParser from,
             Predicate<SchemaLine> schema,
@@ -62,7 +72,8 @@ public final class MessageReader extends ValueReader {
      * For a command or a query.
      *
      * @param defaults for a {@linkplain MessageWriter.Kind#COMPLETE_CALL complete call}, the values of the fields that
-     *     its sender lacks, as messages by their lines; otherwise null. A group of format 1 ignores them
+     *     its sender lacks, as messages by their lines; otherwise null. Only a complete call may have
+     *     references, and a group of format 1 takes no call as complete
      * @param budget null if the call is in the log
      */
     public static MessageReader ofCall(
@@ -70,9 +81,15 @@ public final class MessageReader extends ValueReader {
         return new MessageReader(from, schema, false, defaults, budget);
     }
 
-    /** For a result, to which a newer build may have added members. */
-    public static MessageReader ofResult(JsonParser from) {
-        return new MessageReader(from, _ -> true, true, null, null);
+    /**
+     * For a result, to which a newer build may have added members.
+     *
+     * @param bytes those that the parser reads; null if they have no references
+     */
+    public static MessageReader ofResult(JsonParser from, byte[] bytes) {
+        MessageReader in = new MessageReader(from, _ -> true, true, null, null);
+        in.result = bytes;
+        return in;
     }
 
     /** Balsa writes no tags into a message. Some would let a few bytes stand for a large value. */
@@ -115,41 +132,49 @@ public final class MessageReader extends ValueReader {
         }
     }
 
-    /** Notes that the application's code is about to hash or compare objects. */
-    void noteComparedObjects() {
-        if (budget != null) {
-            budget.noteComparedObjects();
-        }
-    }
-
     /**
      * Passes over the value of a member that the schema lacks.
      *
-     * @param isField whether it is the field of a class, which a complete call lists even if it is empty
+     * @param isField whether it is the field of a class, which a complete call lists twice if it is empty
      */
-    void skipUnknown(String path, boolean isField) {
-        if (!isLenient && !(isField && defaults != null && passesEmptyValue())) {
-            throw new NotInSchemaException(path);
+    void skipUnknown(String owner, String tag, boolean isField) {
+        if (isLenient) {
+            skipValue();
+            return;
         }
-        int open = isLenient && from.currentToken().isStructStart() ? 1 : 0;
-        while (open > 0) {
+        // The bytes alone decide, since the builds that lack the field must come to the same verdict.
+        if (isField && defaults != null) {
+            skipValue();
+            if (next() == JsonToken.PROPERTY_NAME && from.currentName().equals(tag)) {
+                next();
+                skipValue();
+                return;
+            }
+        }
+        throw new NotInSchemaException(owner + "." + tag);
+    }
+
+    private void skipValue() {
+        skipOpen(from.currentToken().isStructStart() ? 1 : 0);
+    }
+
+    /** Moves to the end of this many maps and arrays. */
+    private void skipOpen(int count) {
+        for (int open = count; open > 0; ) {
             JsonToken token = next();
             open += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         }
     }
 
-    /** Decides by the bytes alone, since the builds that lack the field must come to the same verdict. */
-    private boolean passesEmptyValue() {
-        JsonToken token = from.currentToken();
-        return token == JsonToken.VALUE_NULL
-                || token == JsonToken.VALUE_FALSE
-                || (token.isNumeric() && from.getDoubleValue() == 0)
-                || (token == JsonToken.START_ARRAY && !nextElement());
-    }
-
-    /** Enters the map of an object of a class. Returns the object that it refers to, or null if it has the content. */
+    /** Enters the map of an object of a class. Returns that object if it is known, or null if its content follows. */
     Object enterObject(Codec codec) {
         at(JsonToken.START_OBJECT);
+        if (mapOffsets != null && objects.containsKey(maps)) {
+            // A reference has led here before.
+            int number = maps;
+            skipOpen(1);
+            return use(number, codec);
+        }
         if (next() != JsonToken.PROPERTY_NAME
                 || !hasReferences
                 || !MessageWriter.REFERENCE.equals(from.currentName())) {
@@ -157,15 +182,41 @@ public final class MessageReader extends ValueReader {
         }
         int number = next(JsonToken.VALUE_NUMBER_INT).getIntValue();
         next(JsonToken.END_OBJECT);
-        ReadObject first = objects == null ? null : objects.get(number);
+        objects = objects == null ? new HashMap<>() : objects;
+        if (result != null && !objects.containsKey(number) && number > 0 && number < maps) {
+            readSkipped(number, codec);
+        }
+        return use(number, codec);
+    }
+
+    /** A reference counts as a copy for a client's limits, since the application's code follows it as it would one. */
+    private Object use(int number, Codec codec) {
+        ReadObject first = objects.get(number);
         if (first == null || !first.codec.equals(codec)) {
-            throw new UnfitValueException("it refers to an object that this build has not read");
+            throw new UnfitValueException("it refers to no object of its class");
         }
         noteUse(first.unfoldedValues == 0);
         if (budget != null) {
             budget.chargeReference(first.unfoldedValues);
+            reach(depth + first.levels);
         }
         return first.value;
+    }
+
+    /** Reads an object that came first in a member which this build lacks. */
+    private void readSkipped(int number, Codec codec) {
+        if (mapOffsets == null) {
+            mapOffsets = Cbor.offsetsOfMaps(result);
+        }
+        try (JsonParser rest = Cbor.parser(result, mapOffsets.get(number - 1))) {
+            MessageReader in = ofResult(rest, result);
+            in.objects = objects;
+            in.mapOffsets = mapOffsets;
+            in.maps = number - 1;
+            in.depth = depth;
+            codec.readNext(in);
+            in.finish();
+        }
     }
 
     /** Reads the fields of the object whose map was entered. */
@@ -176,6 +227,8 @@ public final class MessageReader extends ValueReader {
             objects.put(maps, object);
         }
         long valuesBefore = budget == null ? 0 : budget.unfoldedValues();
+        int deepestBefore = deepest;
+        deepest = depth;
         int firstWaiting = beginOwner();
         boolean[] isListed = new boolean[members.all().size()];
         members.readByName(this, true, field -> {
@@ -188,6 +241,8 @@ public final class MessageReader extends ValueReader {
             }
         }
         endOwner(firstWaiting);
+        object.levels = deepest - depth;
+        deepest = Math.max(deepest, deepestBefore);
         object.unfoldedValues = 1 + (budget == null ? 0 : budget.unfoldedValues() - valuesBefore);
     }
 

@@ -13,6 +13,11 @@ import tools.jackson.core.JsonGenerator;
 public final class MessageWriter extends ValueWriter {
     static final String REFERENCE = "(shared object)";
 
+    /** A few objects that share each other could otherwise make a result that fills the heap. */
+    private static final long MAX_COPIED_BYTES = 32 << 20;
+
+    private static final int NO_COPY = -1;
+
     /** Who reads a message. */
     public enum Kind {
         /** A call that omits the empty fields of classes, as in format 1. */
@@ -34,6 +39,12 @@ public final class MessageWriter extends ValueWriter {
 
     private int maps;
 
+    /** The depth of the outermost object that is being written a second time, or {@link #NO_COPY}. */
+    private int copyDepth = NO_COPY;
+
+    /** The heap of all values within such copies. */
+    private long copiedBytes;
+
     MessageWriter(JsonGenerator to, Object root, Codec codec, Kind kind) {
         super(to, _ -> true, root, codec, null);
         this.kind = kind;
@@ -43,8 +54,22 @@ public final class MessageWriter extends ValueWriter {
         codec.write(value, new MessageWriter(to, value, codec, kind));
     }
 
-    boolean listsEmptyFields() {
-        return kind == Kind.COMPLETE_CALL;
+    /**
+     * A complete call lists an empty field twice. A build that lacks the field can't tell an empty 0 from a boxed one
+     * in any other way, and format 1 has no place for a mark.
+     */
+    int timesOfEmptyField() {
+        return kind == Kind.COMPLETE_CALL ? 2 : 0;
+    }
+
+    @Override
+    void put(Object value, Codec codec) {
+        copyDepth = depth <= copyDepth ? NO_COPY : copyDepth;
+        copiedBytes += copyDepth == NO_COPY ? 0 : 1 + codec.heapBytes(value);
+        if (copiedBytes > MAX_COPIED_BYTES) {
+            throw new UnfitValueException("it repeats shared objects too often for a caller that gets copies of them");
+        }
+        codec.put(value, this);
     }
 
     void startMap() {
@@ -58,17 +83,15 @@ public final class MessageWriter extends ValueWriter {
      * @param isFinal whether a final field holds it here, so that a reader can't put another object there
      */
     boolean wroteReference(Object object, Codec codec, boolean isFinal) {
-        if (kind == Kind.PLAIN) {
-            return false;
-        }
         if (objects == null) {
             objects = new IdentityHashMap<>();
         }
         Written first = objects.get(object);
-        if (first != null && isFinal && kind != Kind.RESULT) {
+        if (first != null && isFinal && kind != Kind.RESULT && kind != Kind.PLAIN) {
             throw new UnfitValueException("another field holds its object too, and comes first; remove 'final'");
         }
-        if (first == null || isFinal || !first.codec().equals(codec)) {
+        if (first == null || isFinal || kind == Kind.PLAIN || !first.codec().equals(codec)) {
+            copyDepth = first == null || copyDepth != NO_COPY ? copyDepth : depth;
             objects.put(object, new Written(codec, maps + 1));
             return false;
         }

@@ -73,9 +73,9 @@ public final class OrderLines {
 
     /** An immutable collection or null is only a placeholder, and says nothing about what commands put there. */
     private void addCollection(StoredMember member, Object initial) {
-        CollectionKind kind = initial != null && member.codec() instanceof CollectionCodec && !(initial instanceof List)
-                ? CollectionKind.ofAncestor(initial.getClass())
-                : null;
+        boolean hasChoice =
+                member.codec() instanceof CollectionCodec codec && !List.class.isAssignableFrom(codec.declared);
+        CollectionKind kind = initial != null && hasChoice ? CollectionKind.ofAncestor(initial.getClass()) : null;
         if (kind != null && !kind.isImmutable()) {
             String way = kind.isHashed() ? HASHED : kind.sortsByKey() ? SORTED : INSERTED;
             bySubject.put(member.path(), new OfCollection(member, way));
@@ -146,9 +146,14 @@ public final class OrderLines {
         return line.startsWith(PREFIX) && line.contains(IS);
     }
 
+    /** What an order line is about, without the order itself. Any other line is its own subject. */
+    public static String subjectOf(String line) {
+        return isOne(line) ? line.substring(0, line.indexOf(IS)) : line;
+    }
+
     /** Says how this build contradicts such a line of a group, with the way out. */
     public Optional<String> contradictionOf(String line) {
-        String subject = line.substring(PREFIX.length(), line.indexOf(IS));
+        String subject = subjectOf(line).substring(PREFIX.length());
         String stored = line.substring(line.indexOf(IS) + IS.length());
         Order own = bySubject.get(subject);
         String remedy =

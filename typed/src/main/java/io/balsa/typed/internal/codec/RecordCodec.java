@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.codec;
 
 import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.collections.ReadOnlyView;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class RecordCodec extends Codec {
             case MessageWriter message -> {
                 copiedMembers(value, out);
                 MemberList.writeByName(
-                        members.all(), message, member -> member.codec().isAbsent(member.in(value)), write);
+                        members.all(), message, member -> member.codec().isAbsent(member.in(value)) ? 0 : 1, write);
             }
             case SnapshotWriter snapshot -> {
                 if (!snapshot.wroteReference(value)) {
@@ -100,7 +101,7 @@ public final class RecordCodec extends Codec {
                 throw SnapshotWriter.sharedWithCopy();
             }
             write.accept(member);
-            if (isCopied) {
+            if (isCopied && member.codec().isMutable(held)) {
                 out.forbidReferencesTo(held);
             }
         });
@@ -112,7 +113,7 @@ public final class RecordCodec extends Codec {
      * Calls the constructor as a reader will. If that throws or changes a value, it must show now, while the log is
      * kept.
      *
-     * @return the mutable components of a snapshot that the constructor replaces by equal copies
+     * @return the mutable components and views of a snapshot that the constructor replaces by equal copies
      */
     // Only identity shows a copy.
     @SuppressWarnings("ReferenceEquality")
@@ -130,7 +131,9 @@ public final class RecordCodec extends Codec {
                                 + " that in a static method instead")
                         .in(member.path());
             }
-            if (out instanceof SnapshotWriter && member.codec().isMutable(held)) {
+            if (out instanceof SnapshotWriter
+                    && held != null
+                    && (member.codec().isMutable(held) || ReadOnlyView.of(held) != null)) {
                 copied = new ArrayList<>(copied);
                 copied.add(member);
             }

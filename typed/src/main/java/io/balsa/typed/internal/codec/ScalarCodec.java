@@ -6,6 +6,7 @@ import io.balsa.typed.internal.base.MessageStreams;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZonedDateTime;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -67,6 +68,15 @@ final class ScalarCodec<T> extends Codec {
             case Integer number -> number;
             case Boolean flag -> flag ? 1 : 0;
             case Double number -> Double.doubleToLongBits(number);
+            case Float number -> Float.floatToIntBits(number);
+            case Short number -> number;
+            case Byte number -> number;
+            case Character letter -> letter;
+            case BigDecimal number ->
+                ContentDigest.mix(
+                        number.scale(),
+                        ContentDigest.ofBytes(number.unscaledValue().toByteArray()));
+            case LocalDate date -> date.toEpochDay();
             case UUID id -> ContentDigest.mix(id.getMostSignificantBits(), id.getLeastSignificantBits());
             case Instant time -> ContentDigest.mix(time.getEpochSecond(), time.getNano());
             case ZonedDateTime time -> ContentDigest.mix(time.toEpochSecond(), time.getNano());

@@ -20,47 +20,84 @@ final class SingletonCodec extends Codec {
     private static final int OTHER_INSTANCE = 27;
 
     private final Codec plain;
-    private final Object instance;
+    private final Class<?> type;
 
-    private SingletonCodec(Codec plain, Object instance) {
+    /** The static final fields that could hold an instance. */
+    private final List<Field> candidates;
+
+    /** Only the one constant, or nothing; null until all candidates have their values. Racing threads find the same. */
+    private volatile List<Object> resolved;
+
+    private SingletonCodec(Codec plain, Class<?> type, List<Field> candidates) {
         super(plain.name());
         this.plain = plain;
-        this.instance = instance;
+        this.type = type;
+        this.candidates = candidates;
     }
 
-    /** Returns the given codec of a type without members, unless that type has exactly one constant. */
-    @SuppressWarnings("ReferenceEquality") // Two fields may hold the one instance.
+    /** Returns the given codec of a type without members, unless that type may have a constant. */
     static Codec around(Codec plain, Class<?> type) {
-        List<Object> constants = staticFieldsFor(type)
+        List<Field> candidates = staticFieldsFor(type)
                 .filter(field -> Modifier.isFinal(field.getModifiers()) && field.trySetAccessible())
-                .map(SingletonCodec::valueOf)
-                .filter(value -> value != null && value.getClass() == type)
                 .toList();
-        return !constants.isEmpty() && constants.stream().allMatch(it -> it == constants.getFirst())
-                ? new SingletonCodec(plain, constants.getFirst())
-                : plain;
+        SingletonCodec codec = new SingletonCodec(plain, type, candidates);
+        return codec.instance() == null && codec.resolved != null ? plain : codec;
     }
 
-    /** Whether a class keeps instances in static fields, lets no other class make one, and compares by identity. */
+    /**
+     * Null unless the type has exactly one constant. A class that declares its schema before that constant has not
+     * assigned it yet during the walk.
+     */
+    @SuppressWarnings("ReferenceEquality") // Two fields may hold the one instance.
+    private Object instance() {
+        List<Object> known = resolved;
+        if (known == null) {
+            List<Object> values =
+                    candidates.stream().map(SingletonCodec::valueOf).toList();
+            List<Object> own = values.stream()
+                    .filter(value -> value != null && value.getClass() == type)
+                    .toList();
+            known = own.stream().allMatch(it -> it == own.getFirst()) ? own : List.of();
+            resolved = values.stream().anyMatch(Objects::isNull) ? null : known;
+        }
+        return known.isEmpty() ? null : known.getFirst();
+    }
+
+    /** Whether a class keeps instances in static fields, offers no way to make others, and compares by identity. */
     static boolean hasOnlyStaticInstances(Class<?> type) {
-        return Arrays.stream(type.getDeclaredConstructors()).allMatch(it -> Modifier.isPrivate(it.getModifiers()))
+        boolean hasFactory = relativesOf(type)
+                .flatMap(owner -> Arrays.stream(owner.getDeclaredMethods()))
+                .anyMatch(method -> !method.isSynthetic()
+                        && method.getParameterCount() > 0
+                        && couldHold(method.getReturnType(), type));
+        return hasOnlyPrivateConstructors(type)
+                && !hasFactory
                 && !JavaTypes.hasOwnEquality(type)
                 && staticFieldsFor(type).anyMatch(field -> field.getType() == type);
     }
 
-    /** Those that could hold an instance: in the class itself, its holder classes, its parents and around it. */
+    private static boolean hasOnlyPrivateConstructors(Class<?> type) {
+        return Arrays.stream(type.getDeclaredConstructors()).allMatch(it -> Modifier.isPrivate(it.getModifiers()));
+    }
+
     private static Stream<Field> staticFieldsFor(Class<?> type) {
+        return relativesOf(type)
+                .flatMap(owner -> Arrays.stream(owner.getDeclaredFields()))
+                .filter(field -> Modifier.isStatic(field.getModifiers()) && couldHold(field.getType(), type));
+    }
+
+    /** The class itself, its parents, the class around it, and its holder classes. */
+    private static Stream<Class<?>> relativesOf(Class<?> type) {
         return Stream.of(
                         new Class<?>[] {type, type.getSuperclass(), type.getEnclosingClass()},
                         type.getInterfaces(),
                         type.getDeclaredClasses())
-                .flatMap(Arrays::stream)
-                .filter(Objects::nonNull)
-                .filter(owner -> !JavaTypes.isOfJdk(owner))
-                .flatMap(owner -> Arrays.stream(owner.getDeclaredFields()))
-                .filter(field -> Modifier.isStatic(field.getModifiers())
-                        && !JavaTypes.isOfJdk(field.getType())
-                        && field.getType().isAssignableFrom(type));
+                .<Class<?>>flatMap(Arrays::stream)
+                .filter(owner -> owner != null && !JavaTypes.isOfJdk(owner));
+    }
+
+    private static boolean couldHold(Class<?> declared, Class<?> type) {
+        return !JavaTypes.isOfJdk(declared) && declared.isAssignableFrom(type);
     }
 
     private static Object valueOf(Field constant) {
@@ -79,7 +116,7 @@ final class SingletonCodec extends Codec {
     @Override
     @SuppressWarnings("ReferenceEquality") // That is what the program sees.
     void put(Object value, ValueWriter out) {
-        if (value.getClass() != instance.getClass()) {
+        if (value.getClass() != type) {
             throw UnfitValueException.ofSubclass(value, name());
         }
         switch (out) {
@@ -88,7 +125,7 @@ final class SingletonCodec extends Codec {
                 out.to.writeEndObject();
             }
             case SnapshotWriter snapshot -> {
-                if (snapshot.hasFormat2 && value != instance) {
+                if (snapshot.hasFormat2 && value != instance()) {
                     snapshot.writeTag(OTHER_INSTANCE);
                 }
                 plain.put(value, out);
@@ -98,9 +135,12 @@ final class SingletonCodec extends Codec {
 
     @Override
     Object get(ValueReader in) {
-        boolean isOther = in.tag() == OTHER_INSTANCE;
+        // Format 1 has no tag, and its commands have given the state copies, which a replay must do too.
+        boolean isConstant = in.schema.test(SchemaLine.FORMAT_2)
+                ? in.tag() != OTHER_INSTANCE
+                : in instanceof SnapshotReader && hasOnlyPrivateConstructors(type);
         Object read = plain.get(in);
-        return isOther ? read : instance;
+        return isConstant ? Objects.requireNonNullElse(instance(), read) : read;
     }
 
     @Override
@@ -120,6 +160,6 @@ final class SingletonCodec extends Codec {
 
     @Override
     Object sample(RandomGenerator random, int depth) {
-        return instance;
+        return Objects.requireNonNullElseGet(instance(), () -> plain.sample(random, depth));
     }
 }

@@ -43,7 +43,9 @@ public final class SnapshotWriter extends ValueWriter {
     public record Written(StateDigest digest, long heapBytes) {}
 
     final boolean hasFormat2;
-    final ViewOpener opener = new ViewOpener();
+
+    /** That of the digest, so that both see the same copies. */
+    final ViewOpener opener;
 
     /** Knows which values are shared; null if none are. */
     private final ContentDigest sharing;
@@ -66,6 +68,7 @@ public final class SnapshotWriter extends ValueWriter {
     SnapshotWriter(JsonGenerator to, Predicate<SchemaLine> schema, Object root, Codec codec, ContentDigest digest) {
         super(to, schema, root, codec, digest);
         this.hasFormat2 = schema.test(SchemaLine.FORMAT_2);
+        this.opener = digest == null ? new ViewOpener() : digest.opener;
         this.sharing = hasFormat2 ? digest : null;
     }
 

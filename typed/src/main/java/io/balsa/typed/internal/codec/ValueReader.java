@@ -21,8 +21,13 @@ public abstract sealed class ValueReader permits MessageReader, SnapshotReader {
     /** The path of the innermost member whose value is being read; null outside any. */
     String member;
 
+    /** How many values enclose the current one. */
+    int depth;
+
+    /** The largest depth since a subclass has last set this. */
+    int deepest;
+
     private final int maxDepth;
-    private int depth;
 
     /** See {@link #unfinishedUses()}. */
     private long unfinishedUses;
@@ -86,9 +91,15 @@ public abstract sealed class ValueReader permits MessageReader, SnapshotReader {
     }
 
     final void enter() {
-        if (++depth > maxDepth) {
+        reach(++depth);
+    }
+
+    /** Notes a value at this depth. */
+    final void reach(int level) {
+        if (level > maxDepth) {
             throw ValueWriter.tooDeep(maxDepth);
         }
+        deepest = Math.max(deepest, level);
     }
 
     final void leave() {

@@ -15,14 +15,14 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Decides whether a snapshot can bring a collection or map back exactly, and as which kind. */
 public final class CollectionChecks {
-    public static final String ACCESS_ORDER =
-            "a map in access order changes whenever one member reads it, so the members"
-                    + " would evict different entries. For an LRU cache, use the order of insertion, and let commands call"
-                    + " putLast for each key that they use";
+    public static final String ACCESS_ORDER = "a map in access order changes whenever one member reads it, so the"
+            + " members would evict different entries. For an LRU cache, use the order of insertion, and let commands"
+            + " call putLast for each key that they use";
 
     private CollectionChecks() {}
 
@@ -78,10 +78,14 @@ public final class CollectionChecks {
         if (value.getClass() != initial.getClass() || classOfOrder(value) != classOfOrder(initial)) {
             throw new UnfitValueException("the constructor without parameters makes another class or order");
         }
+        requireNoEviction(value);
+        return kind;
+    }
+
+    private static void requireNoEviction(Object value) {
         if (value instanceof LinkedHashMap<?, ?> map && !map.isEmpty() && wouldEvict(map.firstEntry(), map)) {
             throw new UnfitValueException("a restore would evict its eldest entry; remove the entries that are due");
         }
-        return kind;
     }
 
     /** A put evicts only one entry, so a map may hold more than a refill would leave in it. */
@@ -150,9 +154,36 @@ public final class CollectionChecks {
 
     public static void requireFindsItsKeys(Object collection) {
         if (!comparingKeys(() -> findsItsKeys(collection))) {
-            throw new UnfitValueException("it no longer finds one of its keys, or has two equal ones. Take a key out"
-                    + " before you change what its hashCode, equals or comparator reads, and add it again afterwards");
+            throw misplacedKey();
         }
+    }
+
+    private static UnfitValueException misplacedKey() {
+        return new UnfitValueException("it no longer finds one of its keys, or has two equal ones. Take a key out"
+                + " before you change what its hashCode, equals or comparator reads, and add it again afterwards");
+    }
+
+    /** Requires that emptying a set or map, and adding its entries again, loses none. */
+    public static void requireRefillKeepsAll(Object collection) {
+        requireNoEviction(collection);
+        Collection<Object> keys = Items.keysOf(collection);
+        boolean isSorted = collection instanceof SortedSet || collection instanceof SortedMap;
+        Set<Object> distinct = isSorted ? new TreeSet<>(JdkComparators.of(collection)) : new HashSet<>();
+        if (!(collection instanceof PriorityQueue)
+                && !comparingKeys(() -> keys.stream().allMatch(distinct::add))) {
+            throw misplacedKey();
+        }
+    }
+
+    /** Like {@link #comparingKeys}, for keys that may be unfinished. A cycle only grows, so that still throws. */
+    public static <T> T attempt(Supplier<T> work, T ofFailure) {
+        return comparingKeys(() -> {
+            try {
+                return work.get();
+            } catch (RuntimeException _) {
+                return ofFailure;
+            }
+        });
     }
 
     /** Runs something that calls the application's {@code hashCode}, {@code equals} or comparator. */

@@ -70,28 +70,24 @@ public final class Refill {
 
     /** Fills it, although its keys or its comparator may need something that is still missing. */
     public void attempt() {
-        try {
-            fill();
-        } catch (RuntimeException | StackOverflowError _) {
-            // The completion reports what still fails.
-        }
+        // The completion reports what still fails.
+        CollectionChecks.attempt(this::fill, target);
     }
 
-    private void fill() {
+    private Object fill() {
         isFilled = false;
         items.copyInto(target);
         isFilled = true;
+        return target;
     }
 
     private boolean isRight() {
-        try {
-            // Several layouts of a heap are valid, and they break ties differently.
-            return isFilled
-                    && (target instanceof PriorityQueue ? items.haveOrderOf(target) : keepsEnough())
-                    && CollectionChecks.findsItsKeys(target);
-        } catch (RuntimeException | StackOverflowError _) {
-            return false;
-        }
+        // Several layouts of a heap are valid, and they break ties differently.
+        return isFilled
+                && CollectionChecks.attempt(
+                        () -> (target instanceof PriorityQueue ? items.haveOrderOf(target) : keepsEnough())
+                                && CollectionChecks.findsItsKeys(target),
+                        false);
     }
 
     private boolean keepsEnough() {
@@ -114,15 +110,12 @@ public final class Refill {
     /** Fills it unless that is done, and requires it to keep its entries. */
     public void fillChecked() {
         if (!isFilled) {
-            CollectionChecks.comparingKeys(() -> {
-                fill();
-                return target;
-            });
+            CollectionChecks.comparingKeys(this::fill);
         }
         if (!keepsEnough()) {
             throw new UnfitValueException("it would keep only " + Items.sizeOf(target) + " of its "
-                    + minSize.getAsInt() + " entries, since its keys differ by a retired member, or since its limit,"
-                    + " comparator or equals has changed");
+                    + minSize.getAsInt() + " entries. Its keys may differ only by a member that is retired or not"
+                    + " stored, or its limit, comparator or equals may have changed");
         }
     }
 }

@@ -3,7 +3,7 @@ package io.balsa.typed.internal.collections;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes back the changes of a {@link Conversion}. Not thread-safe. */
+/** Takes back the changes of an adoption. Not thread-safe. */
 public final class UndoLog {
     private final List<Runnable> steps = new ArrayList<>();
     private final List<Refill> refills = new ArrayList<>();

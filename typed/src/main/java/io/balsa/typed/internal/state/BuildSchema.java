@@ -192,7 +192,7 @@ public final class BuildSchema<S> {
      * first use, so that a rollback stays possible until then.
      */
     public boolean isDueFrom(GroupSchema schema) {
-        return ofState.tellsApart(schema, offered) || !schema.isWithin(offered);
+        return ofState.tellsApart(schema, offered) || !schema.droppedBy(offered).isEmpty();
     }
 
     /** The codecs of one kind that the state and the commands use. */

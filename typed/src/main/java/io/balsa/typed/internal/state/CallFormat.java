@@ -205,7 +205,7 @@ public final class CallFormat {
         CallType type = typeOf(call);
         Response decoded;
         try {
-            decoded = MessageStreams.read(response, from -> readResponse(type, MessageReader.ofResult(from)));
+            decoded = MessageStreams.read(response, from -> readResponse(type, MessageReader.ofResult(from, response)));
         } catch (NotInSchemaException unknown) {
             throw lostResult(type, "this build does not know " + unknown.getMessage());
         } catch (RuntimeException unreadable) {

@@ -2,6 +2,7 @@ package io.balsa.typed.internal.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.typed.internal.codec.OrderLines;
 import io.balsa.typed.internal.codec.SchemaLine;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -10,7 +11,9 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A set of lines that this build knows, such as the schema that a group has adopted. Immutable. */
@@ -76,6 +79,14 @@ public final class GroupSchema implements Predicate<SchemaLine> {
 
     public GroupSchema without(GroupSchema other) {
         return new GroupSchema(lines.stream().filter(other.negate()).toList());
+    }
+
+    /** The lines that another schema lacks, except for the orders that it only states in another way. */
+    public GroupSchema droppedBy(GroupSchema other) {
+        Set<String> subjects = other.texts().stream().map(OrderLines::subjectOf).collect(Collectors.toSet());
+        return new GroupSchema(lines.stream()
+                .filter(line -> !subjects.contains(OrderLines.subjectOf(line.text())))
+                .toList());
     }
 
     /** Whether another schema has all lines of this one. */

@@ -104,14 +104,14 @@ final class NextAdoption {
         defaults.putAll(progress.defaults());
         defaults.keySet().retainAll(Set.copyOf(next.texts()));
         // What has stopped an adoption may be a comparator that a later build corrects, so no replay may meet it.
-        boolean isReplayable = base.isWithin(next) && wanted.isWithin(next);
+        boolean isReplayable = base.droppedBy(next).isEmpty() && wanted.isWithin(next);
         return new SchemaProgress(next, defaults, index, isReplayable ? progress.droppedIndex() : index);
     }
 
     /** Returns the schema that the state has afterwards. */
     private GroupSchema convert(GroupSchema wanted, InitialValues initial, long index) {
         // A command may have stored something in the way since the plan. Every member comes to the same verdict.
-        for (GroupSchema next : List.of(wanted, base.with(wanted))) {
+        for (GroupSchema next : base.isWithin(wanted) ? List.of(wanted) : List.of(wanted, base.with(wanted))) {
             try {
                 if (next.fingerprint() != base.fingerprint()) {
                     report(next, new Conversion(state, build.state(), base, next, initial).run(), index);
@@ -129,7 +129,7 @@ final class NextAdoption {
                 "The group has adopted a schema at index {}. It adds {}, and drops {}",
                 index,
                 next.without(base).texts(),
-                base.without(next).texts());
+                base.droppedBy(next).texts());
         List<String> varying = new ArrayList<>();
         build.codecs(ClassCodec.class).forEach(codec -> {
             List<String> fields = new ChangedFields(codec, base, next).varyingFields();

@@ -130,7 +130,7 @@ final class TypedSnapshot {
     }
 
     private static SchemaProgress readHeader(BuildSchema<?> build, JsonParser from) {
-        ValueReader header = MessageReader.ofResult(from);
+        ValueReader header = MessageReader.ofResult(from, null);
         int version = header.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
         if (version < 1 || version > LATEST_VERSION) {
             throw new UnfitValueException("it has the format " + version + ", which needs a later version of Balsa");

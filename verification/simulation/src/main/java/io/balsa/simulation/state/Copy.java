@@ -70,6 +70,11 @@ record Copy<S>(Supplier<? extends S> state, StateMachine machine) {
         }
     }
 
+    /** Equal for copies with equal states. */
+    byte[] fingerprint() throws IOException {
+        return machine instanceof TypedMachine<?> typed ? typed.digest() : written();
+    }
+
     void read(byte[] written) throws IOException {
         machine.restore(new ByteArrayInputStream(written));
     }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /**
  * Applies one log to four copies: to two in the same way, to one that is written and read back after each command, and to one that is never
  * written in between. All must give the same
- * results and write the same bytes. What differs is cut down to the few commands that matter.
+ * results and have the same state. What differs is cut down to the few commands that matter.
  */
 final class CopyCheck<S> {
     /** So that a log of thousands of commands is cut down in seconds. */
@@ -154,7 +154,7 @@ final class CopyCheck<S> {
                     disturbed.written();
                 }
             }
-            return Arrays.equals(undisturbed.written(), disturbed.written())
+            return Arrays.equals(undisturbed.fingerprint(), disturbed.fingerprint())
                     ? Optional.empty()
                     : Optional.of(new Fault(what, List.copyOf(log), outcomes));
         } catch (IOException | RuntimeException failure) {
@@ -193,11 +193,15 @@ final class CopyCheck<S> {
         return brokenRule(restored).map(broken -> "after a restore, " + broken + AFTER_RESTORE);
     }
 
-    /** Compares what the copies write, and restores the last one. Returns what is wrong; empty if nothing. */
+    /** Compares the states of the copies, and restores the last one. Returns what is wrong; empty if nothing. */
     private String difference(Copy<S> first, Copy<S> second, Copy<S> restored) {
         try {
-            byte[] written = first.written();
-            if (!Arrays.equals(written, second.written())) {
+            if (notation.isTyped()) {
+                // This reads the snapshot back, which names the field that would differ.
+                first.written();
+            }
+            byte[] expected = first.fingerprint();
+            if (!Arrays.equals(expected, second.fingerprint())) {
                 return notation.isTyped()
                         ? "two copies have different states after the same commands"
                                 + " (a command may use no random numbers, clock or static field)"
@@ -205,7 +209,7 @@ final class CopyCheck<S> {
                                 + " (write maps and sets in a fixed order, such as that of a TreeMap)";
             }
             byte[] again = restored.written();
-            if (!Arrays.equals(written, again)) {
+            if (!Arrays.equals(expected, notation.isTyped() ? restored.fingerprint() : again)) {
                 return notation.isTyped()
                         ? "a copy that was written and read back comes to another state" + AFTER_RESTORE
                         : "a copy that was written and read back lacks something, or writes it in another order"

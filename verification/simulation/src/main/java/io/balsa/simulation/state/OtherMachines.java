@@ -67,9 +67,9 @@ final class OtherMachines {
     /** @param fault what it means if a copy on this machine differs */
     private record Machine(String fault, Factory factory) {}
 
-    private record Run(List<Outcome> outcomes, byte[] written) {
+    private record Run(List<Outcome> outcomes, byte[] fingerprint) {
         boolean isLike(Run other) {
-            return outcomes.equals(other.outcomes) && Arrays.equals(written, other.written);
+            return outcomes.equals(other.outcomes) && Arrays.equals(fingerprint, other.fingerprint);
         }
     }
 
@@ -214,7 +214,7 @@ final class OtherMachines {
         try {
             Copy<?> copy = factory.create();
             List<Outcome> outcomes = log.stream().map(copy::apply).toList();
-            return Optional.of(new Run(outcomes, copy.written()));
+            return Optional.of(new Run(outcomes, copy.fingerprint()));
         } catch (NoSuchMethodException e) {
             warn(
                     "it has no no-argument constructor. Make it a top-level or static nested class with such a constructor");

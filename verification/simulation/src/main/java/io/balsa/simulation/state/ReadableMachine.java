@@ -2,6 +2,7 @@ package io.balsa.simulation.state;
 
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.simulation.internal.checkers.StateHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The state machine of a simulated server. It answers the reads of a {@link StateSimulation} by their numbers. */
-final class ReadableMachine<S> implements StateMachine {
+final class ReadableMachine<S> implements StateMachine, StateHash.Fingerprinted {
     private final StateSimulation<S> simulation;
     private final Copy<S> copy;
     private final List<LogEntry> applied;
@@ -45,6 +46,11 @@ final class ReadableMachine<S> implements StateMachine {
     @Override
     public Snapshot cutSnapshot() {
         return copy.machine().cutSnapshot();
+    }
+
+    @Override
+    public byte[] fingerprint() throws IOException {
+        return copy.fingerprint();
     }
 
     @Override

@@ -260,7 +260,9 @@ public final class StateSimulation<S> {
     }
 
     private Optional<CopyCheck.Fault> explain(List<LogEntry> log) {
-        return new CopyCheck<>(newCopy, rules, reads, notation()).check(log);
+        Supplier<Copy<S>> copies =
+                typed.map(TypedCalls::copiesThatWatchConstants).orElse(newCopy);
+        return new CopyCheck<>(copies, rules, reads, notation()).check(log);
     }
 
     private void runClusters(Seeds seeds) {

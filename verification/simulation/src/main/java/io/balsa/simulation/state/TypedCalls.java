@@ -12,6 +12,7 @@ import io.balsa.typed.internal.state.SchemaAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -32,6 +33,12 @@ final class TypedCalls<S> implements Notation {
 
     Copy<S> newCopy() {
         return TypedMachine.copyOf(build);
+    }
+
+    /** Not for simulated clusters, which run in parallel and share the enum constants. */
+    Supplier<Copy<S>> copiesThatWatchConstants() {
+        ConstantFields constants = new ConstantFields(build.enumTypes());
+        return () -> TypedMachine.copyOf(build, constants);
     }
 
     OtherMachines.Reloader reloader() {

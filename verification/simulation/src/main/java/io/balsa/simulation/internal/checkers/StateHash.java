@@ -9,12 +9,24 @@ import java.io.UncheckedIOException;
 public final class StateHash extends OutputStream {
     private long hash = 17;
 
+    /** A state machine whose equal states may write different snapshots. */
+    public interface Fingerprinted {
+        /** Is hashed in place of a snapshot. */
+        byte[] fingerprint() throws IOException;
+    }
+
     private StateHash() {}
 
     public static long of(StateMachine machine) {
         StateHash hash = new StateHash();
-        try (StateMachine.Snapshot snapshot = machine.cutSnapshot()) {
-            snapshot.writeTo(hash);
+        try {
+            if (machine instanceof Fingerprinted state) {
+                hash.write(state.fingerprint());
+            } else {
+                try (StateMachine.Snapshot snapshot = machine.cutSnapshot()) {
+                    snapshot.writeTo(hash);
+                }
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("a hash takes all bytes", e);
         }

@@ -506,7 +506,16 @@ public final class RaftGroup<M> implements AutoCloseable {
          * @throws io.balsa.raft.adapter.DataDirectoryException if the directory has Balsa's data, or the copy fails
          */
         public void importStore(Path database) {
-            SoleGroup.importStore(settings, database);
+            importStore(database, Duration.ZERO);
+        }
+
+        /**
+         * Like {@link #importStore(Path)}, for a database that holds times, such as deadlines.
+         *
+         * @param time see {@link #importState(Object, Duration)}
+         */
+        public void importStore(Path database, Duration time) {
+            SoleGroup.importStore(settings, database, Objects.requireNonNull(time, "time"));
         }
 
         /**
@@ -517,7 +526,8 @@ public final class RaftGroup<M> implements AutoCloseable {
          * begins a second group.
          *
          * <p>It writes a snapshot on the calling thread, which {@link #start} restores. A {@link #state} is restored
-         * into a new object, so keep no reference to a large one. The group's time begins at 0.
+         * into a new object, so keep no reference to a large one. The group's time begins at 0; for a state that holds
+         * times, call {@link #importState(Object, Duration)}.
          *
          * @param loaded must not change during this call. It may be the object that {@link #stateMachine} got, whose
          *     {@link StateMachine#restore} must then replace the loaded data
@@ -526,7 +536,19 @@ public final class RaftGroup<M> implements AutoCloseable {
          *     be written. A failed write leaves none of its files
          */
         public void importState(M loaded) {
-            SoleGroup.importState(settings, newReplica, Objects.requireNonNull(loaded, "loaded"));
+            importState(loaded, Duration.ZERO);
+        }
+
+        /**
+         * Like {@link #importState(Object)}, for a state that holds times, such as deadlines.
+         *
+         * @param time at which the group's time continues, on the clock of the state's times: the last {@code
+         *     timeMillis} of its former group, or the current time since 1970 if it counts from there
+         * @throws IllegalArgumentException if that is negative, or over 200 years
+         */
+        public void importState(M loaded, Duration time) {
+            Objects.requireNonNull(loaded, "loaded");
+            SoleGroup.importState(settings, newReplica, loaded, Objects.requireNonNull(time, "time"));
         }
 
         /**

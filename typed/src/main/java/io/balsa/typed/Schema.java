@@ -6,12 +6,14 @@ import io.balsa.raft.RaftGroupClient;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.internal.base.libraries.RequiredLibrary;
+import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.group.layer.StateLayerAccess;
 import io.balsa.typed.internal.base.Cbor;
 import io.balsa.typed.internal.member.TypedLayer;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.SchemaAccess;
 import io.balsa.typed.internal.state.TypedState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -36,6 +38,8 @@ import java.util.function.Supplier;
  * @param <S> the class of the state
  */
 public final class Schema<S> {
+    private static final Log LOG = Log.of(Schema.class);
+
     static {
         SchemaAccess.install(schema -> schema.build);
     }
@@ -118,12 +122,32 @@ public final class Schema<S> {
     /**
      * Creates the data directory of a new group's first member from an object that the application has filled, as
      * {@link RaftGroup.Builder#importState} does. This is also how a state with {@code byte[]} commands becomes a typed
-     * one.
+     * one. The group's time begins at 0, so give a {@link Timed} state to {@link #importState(RaftGroup.Builder,
+     * Object, Duration)}.
      *
      * @param member has all settings but the state. Pass it to {@link #start(RaftGroup.Builder)} afterwards
      */
     public void importState(RaftGroup.Builder<?> member, S loaded) {
+        importState(member, loaded, Duration.ZERO);
+        if (loaded instanceof Timed timed && timed.nextDeadlineMillis() != Timed.NO_DEADLINE) {
+            LOG.warn(
+                    "The imported {} has a deadline at {} ms, but its group's time begins at 0."
+                            + " To continue the former time, pass it to importState",
+                    build.stateType().getSimpleName(),
+                    timed.nextDeadlineMillis());
+        }
+    }
+
+    /**
+     * Like {@link #importState(RaftGroup.Builder, Object)}, for a {@link Timed} state, whose deadlines keep their
+     * meaning.
+     *
+     * @param time at which the group's time continues: the last {@code timeMillis} that the state got in its former
+     *     group, or the current time since 1970 if its deadlines count from there
+     * @throws IllegalArgumentException if that is negative, or over 200 years
+     */
+    public void importState(RaftGroup.Builder<?> member, S loaded, Duration time) {
         ReplicatedState state = TypedState.adopted(build, Objects.requireNonNull(loaded, "loaded"));
-        member.state(new TypedLayer<>(build)).importState(state);
+        member.state(new TypedLayer<>(build)).importState(state, time);
     }
 }

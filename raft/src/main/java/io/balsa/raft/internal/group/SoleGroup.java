@@ -20,6 +20,8 @@ import io.balsa.raft.internal.storage.backup.ImportedStore;
 import io.balsa.raft.internal.storage.directory.GroupLayout;
 import io.balsa.raft.node.RaftOptions;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -27,6 +29,10 @@ import java.util.function.UnaryOperator;
 
 /** Starts a member whose process has only this group, or creates its data directory from an application's data. */
 public final class SoleGroup {
+    /** Enough for the time since 1970, and still a {@code long} in nanoseconds. */
+    private static final Duration MAX_IMPORTED_TIME =
+            ChronoUnit.YEARS.getDuration().multipliedBy(200);
+
     private SoleGroup() {}
 
     /**
@@ -92,13 +98,20 @@ public final class SoleGroup {
         return group;
     }
 
-    public static void importStore(NodeSettings settings, Path database) {
+    public static void importStore(NodeSettings settings, Path database, Duration time) {
         String address = settings.checkedMembers().get(settings.id).toString();
         ImportedStore.createMember(
-                database, importTarget(settings), settings.clusterId, settings.id, address, settings.encryption);
+                database,
+                millisOf(time),
+                importTarget(settings),
+                settings.clusterId,
+                settings.id,
+                address,
+                settings.encryption);
     }
 
-    public static <M> void importState(NodeSettings settings, Supplier<Replica<M>> newReplica, M loaded) {
+    public static <M> void importState(
+            NodeSettings settings, Supplier<Replica<M>> newReplica, M loaded, Duration time) {
         String address = settings.checkedMembers().get(settings.id).toString();
         Path target = importTarget(settings);
         // Without a state, M is Void, which has no instances.
@@ -109,11 +122,19 @@ public final class SoleGroup {
         }
         ImportedState.createMember(
                 output -> replica.writeSnapshotOf(loaded, output),
+                millisOf(time),
                 target,
                 settings.clusterId,
                 settings.id,
                 address,
                 settings.encryption);
+    }
+
+    private static long millisOf(Duration time) {
+        if (time.isNegative() || time.compareTo(MAX_IMPORTED_TIME) > 0) {
+            throw new IllegalArgumentException("a group's time must begin between 0 and 200 years, not at " + time);
+        }
+        return time.toMillis();
     }
 
     private static Path importTarget(NodeSettings settings) {

@@ -22,15 +22,18 @@ public final class ImportedState {
      * Creates the data directory of the only member of a new group, which is not on a host of many.
      *
      * @param state writes a snapshot that the member's state machine can restore
+     * @param timeMillis the group's time at its first entry
      */
     public static void createMember(
             SnapshotEncoder.State state,
+            long timeMillis,
             Path target,
             String clusterId,
             NodeId id,
             String address,
             EncryptionKeys keys) {
-        SnapshotMetadata first = GenerationStart.after(ImportedStore.NO_ENTRY, Configuration.of(Map.of(id, address)));
+        SnapshotMetadata first =
+                GenerationStart.after(ImportedStore.noEntryAt(timeMillis), Configuration.of(Map.of(id, address)));
         DirectoryOfNewCluster.requireEmptyForImport(target);
         DirectoryOfNewCluster.create(target, clusterId, id, first, keys, output -> {
             try {

@@ -20,10 +20,6 @@ import java.util.TreeMap;
 
 /** An application's closed database, with which a new group begins. It counts as a former group whose log is empty. */
 public final class ImportedStore implements FormerGroup {
-    /** There was no entry, so this is the lowest possible one. */
-    static final SnapshotMetadata NO_ENTRY =
-            new SnapshotMetadata(1, 1, 0, Configuration.of(List.of(NodeId.of(FormerLog.IMPORTED))));
-
     private final Path source;
     private final Map<Path, List<Long>> files;
 
@@ -48,11 +44,26 @@ public final class ImportedStore implements FormerGroup {
         }
     }
 
-    /** Creates the data directory of the only member of a new group, which is not on a host of many. */
+    /** There was no entry, so this is the lowest possible one. */
+    static SnapshotMetadata noEntryAt(long timeMillis) {
+        return new SnapshotMetadata(1, 1, timeMillis, Configuration.of(List.of(NodeId.of(FormerLog.IMPORTED))));
+    }
+
+    /**
+     * Creates the data directory of the only member of a new group, which is not on a host of many.
+     *
+     * @param timeMillis the group's time at its first entry
+     */
     public static void createMember(
-            Path source, Path target, String clusterId, NodeId id, String address, EncryptionKeys keys) {
+            Path source,
+            long timeMillis,
+            Path target,
+            String clusterId,
+            NodeId id,
+            String address,
+            EncryptionKeys keys) {
         ImportedStore store = new ImportedStore(source, target);
-        SnapshotMetadata first = GenerationStart.after(store.last(), Configuration.of(Map.of(id, address)));
+        SnapshotMetadata first = GenerationStart.after(noEntryAt(timeMillis), Configuration.of(Map.of(id, address)));
         DirectoryOfNewCluster.requireEmptyForImport(target);
         DirectoryOfNewCluster.create(target, clusterId, id, first, keys, output -> store.seed(target, first, output));
     }
@@ -75,7 +86,7 @@ public final class ImportedStore implements FormerGroup {
 
     @Override
     public SnapshotMetadata last() {
-        return NO_ENTRY;
+        return noEntryAt(0);
     }
 
     @Override

@@ -298,6 +298,7 @@ class ArchitectureTest {
             ".verify",
             ".workers",
             ".layer",
+            ".trial",
             ".adapter",
             ".settings",
             ".replica",

@@ -20,6 +20,8 @@ import io.balsa.raft.internal.group.replica.Replica;
 import io.balsa.raft.internal.group.replica.RunningQueries;
 import io.balsa.raft.internal.group.settings.GroupMemberCommands;
 import io.balsa.raft.internal.group.settings.GroupSettings;
+import io.balsa.raft.internal.group.trial.SnapshotTrials;
+import io.balsa.raft.internal.group.trial.TrialBudget;
 import io.balsa.raft.internal.group.verify.GroupMarkers;
 import io.balsa.raft.internal.group.verify.LocalReplica;
 import io.balsa.raft.internal.group.verify.Verifier;
@@ -31,6 +33,7 @@ import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.port.Responses;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.CloseBudget;
@@ -111,7 +114,11 @@ public final class GroupAssembly<M> {
             // Closing a store waits for its digest anyway.
             parts.keep("digest", verified::awaitEnd);
         }
-        this.machine = new GroupMachine(name, description, replica, queries, leaders, activities, verified);
+        var tried = new SnapshotTrials.Settings(
+                member, name, directory, description.node.encryption.current().isPresent());
+        Optional<SnapshotTrials> trials = replica.layer()
+                .map(_ -> parts.keep("trials", new SnapshotTrials(tried, TrialBudget.OF_JVM, SystemClock.INSTANCE)));
+        this.machine = new GroupMachine(name, description, replica, queries, leaders, activities, verified, trials);
         this.parts = parts;
         this.replica = replica;
     }

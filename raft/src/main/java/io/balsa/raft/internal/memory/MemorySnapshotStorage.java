@@ -117,8 +117,15 @@ public final class MemorySnapshotStorage implements SnapshotStorage {
         // The content stays readable, for tests that simulate a restart.
     }
 
+    /** Can be read without a copy of the snapshot. */
+    private static final class ReadableBytes extends ByteArrayOutputStream {
+        InputStream open() {
+            return new ByteArrayInputStream(buf, 0, count);
+        }
+    }
+
     private final class MemoryWriting implements Writing {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private final ReadableBytes bytes = new ReadableBytes();
         private final SnapshotEncoder encoder;
 
         MemoryWriting(SnapshotMetadata metadata) {
@@ -144,6 +151,12 @@ public final class MemorySnapshotStorage implements SnapshotStorage {
                 }
                 return latest().orElseThrow();
             }
+        }
+
+        @Override
+        public InputStream readBack() throws IOException {
+            SnapshotDescription description = encoder.finish();
+            return new SnapshotInput(NAME, description, bytes.open());
         }
 
         @Override

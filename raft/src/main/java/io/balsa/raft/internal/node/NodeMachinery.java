@@ -289,6 +289,9 @@ final class NodeMachinery {
     private Applier newApplier(AppendedProposals proposals, TaskSlot slot, TaskSlot driverSlot) {
         SnapshotTaker taker = new SnapshotTaker(
                 restored.map(SnapshotMetadata::configuration).orElse(initialMembers), restored, snapshotWriter);
+        if (node.stateMachine instanceof HostedMachine machine) {
+            machine.snapshotDueIndex().ifPresent(taker::requestAt);
+        }
         long appliedIndex = restored.map(SnapshotMetadata::index).orElse(0L);
         Applier made = new Applier(node.stateMachine, appliedIndex, taker, proposals, node.clock, slot, driverSlot);
         node.stateMachine.measureIdle(() -> made.idle().toMillis());

@@ -9,6 +9,7 @@ import io.balsa.raft.internal.group.adapter.SharedStoreCheck.Written;
 import io.balsa.raft.internal.group.layer.LayeredState;
 import io.balsa.raft.internal.group.layer.StateLayer;
 import io.balsa.raft.internal.group.layer.StateLayerException;
+import io.balsa.raft.internal.group.layer.WrittenSnapshot;
 import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.state.hosted.SnapshotTarget;
 import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
@@ -28,6 +29,7 @@ import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +40,9 @@ import java.util.function.Supplier;
 public final class StateAdapter<M extends ReplicatedState> implements StateMachine {
     private static final int FORMAT = 1;
     private static final byte[] EMPTY = new byte[0];
-    private static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
+
+    /** The size of what a snapshot has before the state's own bytes. */
+    public static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
     private final Supplier<? extends M> newState;
     private final SharedStoreCheck sharing;
@@ -160,10 +164,27 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
      * @param isLast whether the member closes
      */
     public Snapshot cutSnapshot(SpillingOutput.Disk disk, SnapshotTarget target, boolean isLast) {
-        return cut(
-                new SpillingOutput(SpillingOutput.HEAP_SHARE, SpareHeap::canHold, disk, target::isUnwanted),
-                Optional.of(target),
-                isLast);
+        return cut(spillingTo(disk, target), Optional.of(target), isLast);
+    }
+
+    /**
+     * Fixes the current state of a {@link #layer} for a snapshot, and leaves its trial to the caller.
+     *
+     * @param onWritten is not called if the state can't be written
+     */
+    public Snapshot cutLayered(SpillingOutput.Disk disk, SnapshotTarget target, Consumer<WrittenSnapshot> onWritten) {
+        SpillingOutput bytes = spillingTo(disk, target);
+        try {
+            withHeader(_ -> onWritten.accept(((LayeredState) state).writeSnapshot(bytes)))
+                    .writeState(new DataOutputStream(bytes));
+            return HeldSnapshot.of(index, bytes, empty.noteWritten(bytes.small()));
+        } catch (IOException | RuntimeException | Error failure) {
+            return HeldSnapshot.failed(index, bytes, failure instanceof IOException io ? io : notWritten(failure));
+        }
+    }
+
+    private static SpillingOutput spillingTo(SpillingOutput.Disk disk, SnapshotTarget target) {
+        return new SpillingOutput(SpillingOutput.HEAP_SHARE, SpareHeap::canHold, disk, target::isUnwanted);
     }
 
     private Snapshot cut(SpillingOutput bytes, Optional<SnapshotTarget> target, boolean isLast) {

@@ -113,8 +113,7 @@ final class TrialRestore {
         // Before the first entry, a cut only shows the kind of the state.
         if (machine.index() > 0) {
             hasTriedEmpty = isEmpty;
-            // Whether a layer can read a snapshot depends on its values, so each small one is tried.
-            isDue = isEmpty || machine.layer().isPresent();
+            isDue = isEmpty;
         }
     }
 

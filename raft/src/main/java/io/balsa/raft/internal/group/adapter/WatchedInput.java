@@ -10,6 +10,7 @@ import java.io.InputStream;
  */
 public final class WatchedInput extends FilterInputStream {
     private IOException failure;
+    private long bytesRead;
 
     public WatchedInput(InputStream input) {
         super(input);
@@ -19,10 +20,16 @@ public final class WatchedInput extends FilterInputStream {
         return failure != null;
     }
 
+    public long bytesRead() {
+        return bytesRead;
+    }
+
     @Override
     public int read() throws IOException {
         try {
-            return in.read();
+            int next = in.read();
+            bytesRead += next < 0 ? 0 : 1;
+            return next;
         } catch (IOException e) {
             failure = e;
             throw e;
@@ -32,7 +39,9 @@ public final class WatchedInput extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         try {
-            return in.read(bytes, offset, length);
+            int count = in.read(bytes, offset, length);
+            bytesRead += Math.max(0, count);
+            return count;
         } catch (IOException e) {
             failure = e;
             throw e;

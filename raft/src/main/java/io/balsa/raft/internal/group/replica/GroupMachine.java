@@ -11,8 +11,10 @@ import io.balsa.raft.internal.group.adapter.UnreadableStateException;
 import io.balsa.raft.internal.group.adapter.WatchedInput;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.group.settings.GroupSettings;
+import io.balsa.raft.internal.group.trial.SnapshotTrials;
 import io.balsa.raft.internal.group.verify.LocalReplica;
 import io.balsa.raft.internal.health.Activities;
+import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
@@ -23,6 +25,7 @@ import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.internal.state.hosted.SnapshotTarget;
 import io.balsa.raft.internal.state.sessions.GroupSessions;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
+import io.balsa.raft.internal.state.spill.HeldSnapshot;
 import io.balsa.raft.internal.state.spill.SpillingOutput;
 import io.balsa.raft.internal.storage.snapshot.FormerLog;
 import io.balsa.raft.port.CommandFailedException;
@@ -55,6 +58,9 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
     private final LeaderListeners listeners;
     private final LocalReplica verified;
 
+    /** Present if the replica has a layer. */
+    private final Optional<SnapshotTrials> trials;
+
     /** Completes when the application has executed a command of this generation. */
     public final CompletableFuture<Void> served = new CompletableFuture<>();
 
@@ -86,7 +92,8 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
             RunningQueries queries,
             LeaderListeners listeners,
             Activities activities,
-            LocalReplica verified) {
+            LocalReplica verified,
+            Optional<SnapshotTrials> trials) {
         this.name = name;
         this.description = description;
         this.replica = replica;
@@ -97,6 +104,7 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         this.activities = activities;
         this.listeners = listeners;
         this.verified = verified;
+        this.trials = trials;
         this.isLoaded = replica.isLoaded();
     }
 
@@ -284,6 +292,7 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         try {
             if (machine instanceof StateAdapter<?> state) {
                 state.restore(watched, advances);
+                trials.ifPresent(present -> present.restored(watched.bytesRead()));
             } else {
                 machine.restore(watched);
             }
@@ -384,12 +393,45 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         if (!(machine instanceof StateAdapter<?> state)) {
             return cutSnapshot();
         }
-        InputStream unwritten = new ByteArrayInputStream(sessions.toBytes());
+        byte[] ofSessions = sessions.toBytes();
+        InputStream unwritten = new ByteArrayInputStream(ofSessions);
         SpillingOutput.Disk afterSessions = () -> {
             unwritten.transferTo(target.output());
             return target.output();
         };
-        return new WithSessions(unwritten, cut(() -> state.cutSnapshot(afterSessions, target, cutsLast)));
+        Supplier<Snapshot> cut = trials.isPresent()
+                ? () -> cutLayered(state, afterSessions, target, ofSessions.length + StateAdapter.HEADER_BYTES)
+                : () -> state.cutSnapshot(afterSessions, target, cutsLast);
+        return new WithSessions(unwritten, cut(cut));
+    }
+
+    /** @param offset where the layer's bytes begin in the snapshot */
+    private Snapshot cutLayered(StateAdapter<?> state, SpillingOutput.Disk disk, SnapshotTarget target, long offset) {
+        SnapshotTrials checks = trials.orElseThrow();
+        Optional<IOException> rejection = checks.backoff();
+        if (rejection.isPresent()) {
+            return HeldSnapshot.failed(appliedIndex, SpillingOutput.onlySmall(), rejection.get());
+        }
+        long beganNanos = SystemClock.INSTANCE.nanoTime();
+        return state.cutLayered(disk, target, written -> {
+            var cut = new SnapshotTrials.Cut(
+                    written, appliedIndex, offset, SystemClock.INSTANCE.nanoTime() - beganNanos, this::closeNanos);
+            target.checkBeforePublishing(() -> checks.check(cut, target));
+        });
+    }
+
+    private long closeNanos() {
+        return closeBudget.map(CloseBudget::remainingNanos).orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public Optional<Long> snapshotDueIndex() {
+        return trials.flatMap(SnapshotTrials::failedIndex);
+    }
+
+    @Override
+    public Optional<String> snapshotWarning() {
+        return trials.flatMap(SnapshotTrials::warning);
     }
 
     private Snapshot cut(Supplier<Snapshot> cut) {

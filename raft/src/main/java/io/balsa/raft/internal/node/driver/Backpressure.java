@@ -109,6 +109,7 @@ public final class Backpressure {
     /**
      * Whether the log is full by a margin, and a snapshot that will shorten it is on its way. Only work that finishes without further
      * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows.
+     * So does one whose snapshot is being read back, since that may wait for another group.
      */
     private boolean awaitsSnapshot(long marginBytes) {
         if (snapshotWriter.isEmpty()) {
@@ -117,6 +118,7 @@ public final class Backpressure {
         SnapshotWriter writer = snapshotWriter.get();
         return excessBytes(writer.retention()) >= marginBytes
                 && !writer.hasFailed()
+                && !writer.isChecking()
                 && (writer.isBusy() || isApplying.getAsBoolean());
     }
 

@@ -13,6 +13,7 @@ import io.balsa.raft.internal.port.MemberCommands;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
 import io.balsa.raft.internal.state.hosted.Checkpoints;
 import io.balsa.raft.internal.state.hosted.Divergence;
+import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.StateMachine;
 import java.time.Duration;
@@ -83,6 +84,9 @@ public final class NodeConditions implements Vitals.Conditions {
     public List<Health.Finding> failedTasks() {
         List<Health.Finding> found = new ArrayList<>();
         writer.flatMap(SnapshotWriter::failure)
+                .or(() -> node.stateMachine() instanceof HostedMachine hosted
+                        ? hosted.snapshotWarning()
+                        : Optional.empty())
                 .or(() -> transfer.flatMap(SnapshotTransfer::failure))
                 .or(() -> node.snapshots().orElse(null) instanceof FallibleTask files
                         ? files.failure()

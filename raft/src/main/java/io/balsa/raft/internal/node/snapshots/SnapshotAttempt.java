@@ -6,6 +6,7 @@ import io.balsa.raft.internal.state.hosted.SnapshotTarget;
 import io.balsa.raft.internal.state.hosted.SuspectSnapshotException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -25,6 +26,7 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
     private final SnapshotStorage storage;
     private final Executor applier;
     private final BooleanSupplier isUnwanted;
+    private final BooleanSupplier isLast;
 
     /** Null until it is opened. */
     private SnapshotStorage.Writing writing;
@@ -33,8 +35,18 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
 
     private Optional<SuspectSnapshotException> suspicion = Optional.empty();
 
+    private Optional<Action> check = Optional.empty();
+
+    private volatile boolean isChecking;
+
     /** @param isUnwanted whether the node stops, or the snapshot is cancelled */
-    SnapshotAttempt(SnapshotStorage storage, SnapshotMetadata metadata, Executor applier, BooleanSupplier isUnwanted) {
+    SnapshotAttempt(
+            SnapshotStorage storage,
+            SnapshotMetadata metadata,
+            Executor applier,
+            BooleanSupplier isUnwanted,
+            BooleanSupplier isLast) {
+        this.isLast = isLast;
         this.storage = storage;
         this.metadata = metadata;
         this.applier = applier;
@@ -95,6 +107,37 @@ final class SnapshotAttempt implements SnapshotTarget, AutoCloseable {
         } finally {
             task.cancel(false);
         }
+    }
+
+    @Override
+    public void checkBeforePublishing(Action action) {
+        check = Optional.of(action);
+    }
+
+    void check() throws IOException {
+        if (check.isPresent()) {
+            isChecking = true;
+            try {
+                check.get().run();
+            } finally {
+                isChecking = false;
+            }
+        }
+    }
+
+    /** From any thread. */
+    boolean isChecking() {
+        return isChecking;
+    }
+
+    @Override
+    public InputStream readBack() throws IOException {
+        return writing.readBack();
+    }
+
+    @Override
+    public boolean isLast() {
+        return isLast.getAsBoolean();
     }
 
     @Override

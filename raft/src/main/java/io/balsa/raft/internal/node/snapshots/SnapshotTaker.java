@@ -61,6 +61,9 @@ public final class SnapshotTaker {
 
     private int cancelsInARow;
 
+    /** See {@link #requestAt}; the largest value once such a snapshot was cut. */
+    private long dueIndex = Long.MAX_VALUE;
+
     /**
      * @param configuration the members at the last applied entry
      * @param restored the snapshot from which the state machine was restored
@@ -96,6 +99,7 @@ public final class SnapshotTaker {
         }
         if (writer.isPresent()
                 && (isOwed
+                        || entry.index() >= dueIndex
                         || isNeeded(writer.get().retention(), entry.index())
                         || writer.get().hasFailed()
                         || !writer.get().requests().isEmpty())) {
@@ -155,6 +159,11 @@ public final class SnapshotTaker {
         }
     }
 
+    /** Asks for a snapshot as soon as an entry is applied. */
+    public void requestAt(long index) {
+        dueIndex = index;
+    }
+
     /** Makes a snapshot due, unless one is being written or the last attempt failed a moment ago. */
     private void becomeDue() {
         mayTakeLong = !lastWasQuick || entries > MAX_ENTRIES_SINCE_QUICK;
@@ -207,6 +216,9 @@ public final class SnapshotTaker {
                     "the state machine cut a snapshot at " + cut.index() + " after applying " + metadata.index());
         }
         to.submit(new SnapshotWriter.Cut(cut, attempt, !to.retention().isDue(bytes, entries), wasCancelled));
+        if (metadata.index() >= dueIndex) {
+            dueIndex = Long.MAX_VALUE;
+        }
         cancelsInARow = wasCancelled ? cancelsInARow + 1 : 0;
         wasCancelled = false;
         isOwed = false;

@@ -124,7 +124,7 @@ public final class SnapshotWriter implements Task {
     /** Deletes most of the log, after a snapshot unless the latest one is current. From any thread. */
     public CompletableFuture<?> trimLog(LongSupplier appliedIndex) {
         return request(appliedIndex.getAsLong())
-                .thenRun(() -> retention.trim(appliedIndex.getAsLong()).ifPresent(reports::add));
+                .thenRun(() -> retention.trim(appliedIndex.getAsLong()).ifPresent(this::deleteLog));
     }
 
     /**
@@ -134,7 +134,14 @@ public final class SnapshotWriter implements Task {
     public void compactThrough(long snapshotIndex, long compactedIndex, LongSupplier appliedIndex) {
         CompletableFuture<?> unused = request(snapshotIndex).thenRun(() -> retention
                 .cutThrough(compactedIndex, appliedIndex.getAsLong())
-                .ifPresent(reports::add));
+                .ifPresent(this::deleteLog));
+    }
+
+    /** The snapshot on close may have satisfied the request, and that one may be unchecked. */
+    private void deleteLog(Input.SnapshotTaken deletion) {
+        if (!isLast) {
+            reports.add(deletion);
+        }
     }
 
     private void settleRequests() {
@@ -150,6 +157,12 @@ public final class SnapshotWriter implements Task {
     /** Whether a snapshot is being written. */
     public boolean isBusy() {
         return waiting.get() != null;
+    }
+
+    /** Whether a written snapshot waits for its check, which may take any time. */
+    public boolean isChecking() {
+        Cut cut = waiting.get();
+        return cut != null && cut.attempt().isChecking();
     }
 
     /** The heap that only the snapshot that is being written keeps alive, in bytes. */
@@ -204,7 +217,7 @@ public final class SnapshotWriter implements Task {
 
     /** Does no I/O. By the applier only, when this writer is ready. */
     public SnapshotAttempt newAttempt(SnapshotMetadata metadata, Executor applier) {
-        return new SnapshotAttempt(storage, metadata, applier, () -> isUnwanted(metadata));
+        return new SnapshotAttempt(storage, metadata, applier, () -> isUnwanted(metadata), () -> isLast);
     }
 
     /** Takes a snapshot to write. By the applier only, when this writer is ready. */
@@ -260,6 +273,7 @@ public final class SnapshotWriter implements Task {
                     state.writeTo(attempt.open());
                     return null;
                 });
+                attempt.check();
                 withholdIfSuspect(attempt);
                 attempt.publish();
             }

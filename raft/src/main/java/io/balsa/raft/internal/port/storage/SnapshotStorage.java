@@ -132,6 +132,11 @@ public interface SnapshotStorage extends AutoCloseable {
          */
         SnapshotDescription publish() throws IOException;
 
+        /** Completes the snapshot, and reads it as {@link SnapshotStorage#read} would. It can still be published. */
+        default InputStream readBack() throws IOException {
+            throw new IOException("this storage reads only the snapshots that it has published");
+        }
+
         /**
          * Completes the snapshot for the caller alone, instead of publishing it. It is deleted when the result is
          * closed, or at the next start.

@@ -56,6 +56,16 @@ public interface HostedMachine extends StateMachine {
         return cutSnapshot();
     }
 
+    /** An entry at which a snapshot is due whatever the policy says. Asked once, at the start. */
+    default Optional<Long> snapshotDueIndex() {
+        return Optional.empty();
+    }
+
+    /** Completes "node n1 …" while the state's snapshots can't replace its log. From any thread. */
+    default Optional<String> snapshotWarning() {
+        return Optional.empty();
+    }
+
     /** Whether the snapshot that the node has restored at its start is the one that an import wrote. */
     default boolean isImported() {
         return false;

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.state.hosted;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 
 /** What a node offers to one snapshot of an application's state. */
@@ -19,7 +20,19 @@ public interface SnapshotTarget {
      */
     void runBetweenEntries(Action action) throws IOException;
 
-    /** Work that needs the state to itself. */
+    /**
+     * Sets what the writer runs after {@code writeTo}. If that throws, the snapshot is dropped. Commands don't wait for
+     * it, even if the log is full.
+     */
+    void checkBeforePublishing(Action check);
+
+    /** Reads all that was written. Only for that check. */
+    InputStream readBack() throws IOException;
+
+    /** Whether the node closes, so that this snapshot deletes no log. It never becomes false again. */
+    boolean isLast();
+
+    /** Work on a snapshot. */
     interface Action {
         void run() throws IOException;
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.state.spill;
 
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 
 /**
  * Estimates whether the heap can hold more of a snapshot. Streaming it instead makes commands wait for encryption and writes, on all members at about
@@ -14,6 +15,22 @@ public final class SpareHeap {
         Runtime runtime = Runtime.getRuntime();
         long used = runtime.totalMemory() - runtime.freeMemory();
         return used < runtime.maxMemory() / 3 * 2 || used - edenBytes() + snapshotBytes < runtime.maxMemory() / 2;
+    }
+
+    /**
+     * Estimates the live objects, by what each part of the heap held after its last collection. It is too low for a
+     * part that has grown since, and 0 without the module {@code java.management}.
+     */
+    public static long usedAfterCollection() {
+        try {
+            return ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getType() == MemoryType.HEAP && pool.getCollectionUsage() != null)
+                    .mapToLong(pool -> Math.min(
+                            pool.getCollectionUsage().getUsed(), pool.getUsage().getUsed()))
+                    .sum();
+        } catch (LinkageError noManagementModule) {
+            return 0;
+        }
     }
 
     private static long edenBytes() {

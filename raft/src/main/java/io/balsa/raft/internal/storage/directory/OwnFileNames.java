@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Tells Balsa's files in a data directory from what a file system or a person has put there, like lost+found. */
 final class OwnFileNames {
     private static final String OF_NODE = "node\\.properties|lock|hard-state|promise|founders|log|snapshots|state"
-            + "|state-kind|list-entry|known-peers(-lineages|-formats)?|has-users|diverged|was-lost";
+            + "|state-kind|list-entry|known-peers(-lineages|-formats)?|has-users|diverged|failed-trial|was-lost";
     private static final String OF_HOST =
             "logs|groups\\.lock|catalog|hosts|restores|replaced|group-[^.]+|bootstrap-.+\\.hosts|was-lost";
     private static final String OF_REPLICA = "first-catalog-entry|served|failure";

@@ -8,6 +8,7 @@ import io.balsa.raft.internal.storage.files.DurableFiles;
 import io.balsa.raft.internal.storage.files.Syncer;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
     private final FileSnapshotStorage storage;
     private final SnapshotMetadata metadata;
     private final Path file;
+    private final DataEncryption encryption;
     private final SnapshotFileOutput output;
     private final SnapshotEncoder encoder;
     private boolean ended;
@@ -30,6 +32,7 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
         this.storage = storage;
         this.metadata = metadata;
         this.file = file;
+        this.encryption = encryption;
         this.output = new SnapshotFileOutput(file, 0, syncer, encryption);
         try {
             this.encoder = new SnapshotEncoder(metadata, output);
@@ -59,6 +62,13 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
             ended = true;
         }
         return storage.latest().orElseThrow();
+    }
+
+    @Override
+    public InputStream readBack() throws IOException {
+        SnapshotDescription description = encoder.finish();
+        output.writeBuffered();
+        return FileSnapshotStorage.open(file, description, encryption);
     }
 
     @Override

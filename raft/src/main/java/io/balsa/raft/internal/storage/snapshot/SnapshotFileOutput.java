@@ -104,6 +104,16 @@ final class SnapshotFileOutput extends OutputStream {
         }
     }
 
+    /** Lets a reader of the file see all written bytes. */
+    void writeBuffered() {
+        checkUsable();
+        try {
+            writeLastBlock();
+        } catch (IOException e) {
+            throw failed("write", e);
+        }
+    }
+
     private void writeLastBlock() throws IOException {
         if (encrypted != null) {
             encrypted.flush();

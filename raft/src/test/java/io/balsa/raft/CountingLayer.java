@@ -1,0 +1,143 @@
+package io.balsa.raft;
+
+import io.balsa.raft.internal.group.layer.LayerMember;
+import io.balsa.raft.internal.group.layer.LayeredState;
+import io.balsa.raft.internal.group.layer.StateLayer;
+import io.balsa.raft.internal.group.layer.WrittenSnapshot;
+import io.balsa.raft.port.ClientResponse;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** A layer whose state counts its commands in an {@link AtomicLong}. A test decides how its trials go. */
+final class CountingLayer implements StateLayer {
+    /** The counts whose snapshots were read back. */
+    final List<Long> tried = new CopyOnWriteArrayList<>();
+
+    /** The counts that were restored into the live state. */
+    final List<Long> restored = new CopyOnWriteArrayList<>();
+
+    volatile Trial trial = (_, _) -> {};
+
+    /** From this count on, no second copy fits in the heap. */
+    volatile long tooLargeFrom = Long.MAX_VALUE;
+
+    /** The estimate below that count. */
+    volatile long heapBytes = 1;
+
+    volatile int paddingBytes;
+    volatile int digestVersion = 1;
+    volatile LayerMember member;
+
+    interface Trial {
+        void read(long count, InputStream padding) throws IOException;
+    }
+
+    @Override
+    public LayeredState get() {
+        return new State();
+    }
+
+    @Override
+    public int digestVersion() {
+        return digestVersion;
+    }
+
+    @Override
+    public void begin(LayerMember running) {
+        member = running;
+    }
+
+    @Override
+    public void validate(byte[] command) {}
+
+    @Override
+    public Optional<ClientResponse> admit(Supplier<byte[]> command) {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean admitsAll() {
+        return true;
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void close() {}
+
+    private final class State implements LayeredState {
+        private final AtomicLong count = new AtomicLong();
+
+        @Override
+        public AtomicLong value() {
+            return count;
+        }
+
+        @Override
+        public byte[] apply(byte[] command) {
+            count.incrementAndGet();
+            return null;
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void digest(Digest digest) {
+            digest.add(digestVersion, count.get());
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeLong(count.get());
+            output.write(new byte[paddingBytes]);
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            count.set(input.readLong());
+            input.readFully(new byte[paddingBytes]);
+        }
+
+        @Override
+        public void restored() {
+            restored.add(count.get());
+        }
+
+        @Override
+        public WrittenSnapshot writeSnapshot(OutputStream output) throws IOException {
+            writeState(new DataOutputStream(output));
+            long estimate = count.get() < tooLargeFrom
+                    ? heapBytes
+                    : Runtime.getRuntime().maxMemory();
+            return new WrittenSnapshot() {
+                @Override
+                public long heapBytes() {
+                    return estimate;
+                }
+
+                @Override
+                public void readBack(InputStream snapshot) throws IOException {
+                    long read = new DataInputStream(snapshot).readLong();
+                    tried.add(read);
+                    trial.read(read, snapshot);
+                }
+            };
+        }
+    }
+}

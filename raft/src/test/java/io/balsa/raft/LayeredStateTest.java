@@ -158,6 +158,7 @@ class LayeredStateTest extends GroupFixture {
         await(() -> group.status().firstIndex() >= index && findingsOf(group).isEmpty());
     }
 
+    @Tag("slow")
     @Test
     void aGroupThatIsTooLargeToRepeatItsTrialSendsNoBackupAndNamesTheRemedy() throws Exception {
         Path backups = Files.createDirectory(data.resolve("backups"));

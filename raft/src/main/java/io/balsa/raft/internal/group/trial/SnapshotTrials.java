@@ -120,7 +120,7 @@ public final class SnapshotTrials implements AutoCloseable {
                 + "; remove that cause, and it retries with the next snapshot");
     }
 
-    /** @throws IOException if the snapshot must not be published */
+    /** Returns if the snapshot may be published, and throws the reason otherwise. */
     public void check(Cut cut, SnapshotTarget target) throws IOException {
         long copyBytes = cut.written().heapBytes();
         budget.resize(this, copyBytes);

@@ -58,10 +58,7 @@ final class DoorStory implements AutoCloseable {
         // Some doors answer from the state of one node, which may miss the newest registrations.
         await().atMost(JarProcess.PATIENCE).until(() -> other.find(name).contains("1"));
         tellOfChanges(door, other, name + "/");
-        if (state != ClusterInState.State.DURING_AN_UPGRADE) {
-            // KeysDuringUpgradeIT tests how older members delay this.
-            tellOfKeptLifetime(door, name + " ephemeral");
-        }
+        tellOfKeptLifetime(door, name + " ephemeral");
         if (kind == DoorKind.COMMAND_LINE) {
             tellOfMaps();
             tellOfHealth();

@@ -159,6 +159,7 @@ record ExpectedState(Map<String, Object> json) {
             part("keys").forEach((key, value) -> await().untilAsserted(() -> assertThat(
                             session.keyValues().get(key, ReadConsistency.LOCAL).map(KeyValue::text))
                     .contains((String) value)));
+            assertTtls(session);
             part("lockTokens").forEach((name, token) -> assertThat(
                             session.locks().show(name).holders())
                     .extracting(holder -> holder.id().token())
@@ -169,6 +170,15 @@ record ExpectedState(Map<String, Object> json) {
                     .extracting(ServiceInstance::id, ServiceInstance::address, ServiceInstance::port)
                     .containsExactly(tuple(service.get("id"), service.get("address"), service.get("port")));
             assertUsers(client);
+        }
+    }
+
+    /** These keys were overwritten with {@code Lifetime.keep()}. */
+    void assertTtls(Session session) {
+        for (String key : stringsIfAny("keysWithTtl")) {
+            assertThat(session.keyValues().get(key).flatMap(KeyValue::remaining))
+                    .as(key)
+                    .isPresent();
         }
     }
 

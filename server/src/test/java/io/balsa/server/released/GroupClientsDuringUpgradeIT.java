@@ -37,26 +37,7 @@ class GroupClientsDuringUpgradeIT {
 
     @Test
     void eachCommandAppliesOnceAndInOrder() throws IOException {
-        for (int i = 1; i <= 3; i++) {
-            members.add(MixedProgram.ofLastRelease(directory, "GroupMember", addresses, "n" + i));
-        }
-        members.forEach(member -> member.process().awaitLine("ready"::equals));
-        clients.add(MixedProgram.ofLastRelease(directory, "GroupLoad", addresses, "0"));
-        clients.add(MixedProgram.ofThisVersion(directory, "GroupLoad", addresses, "1"));
-        clients.forEach(MixedProgram::awaitProgress);
-
-        for (int i = 0; i < members.size(); i++) {
-            members.get(i).stop();
-            members.set(i, MixedProgram.ofThisVersion(directory, "GroupMember", addresses, "n" + (i + 1)));
-            members.get(i).process().awaitLine("ready"::equals);
-            clients.forEach(MixedProgram::awaitProgress);
-        }
-        // Before its first command, a client of the last release asks whether the members support sessions.
-        clients.add(MixedProgram.ofLastRelease(directory, "GroupLoad", addresses, "2"));
-        for (MixedProgram client : clients) {
-            client.awaitProgress();
-            client.stop();
-        }
+        upgrade("GroupMember", "GroupLoad");
 
         try (RaftGroupClient reader = RaftGroupClient.builder(addresses.split(","))
                 .requestTimeout(JarProcess.PATIENCE)
@@ -66,6 +47,36 @@ class GroupClientsDuringUpgradeIT {
                 assertThat(ByteBuffer.wrap(count).getLong())
                         .isEqualTo(clients.get(i).acknowledged());
             }
+        }
+    }
+
+    /** Each upgraded member starts from the snapshot that the last release has taken at its close. */
+    @Test
+    void eachTypedCommandAppliesOnceAndInOrder() throws IOException {
+        upgrade("TypedMember", "TypedLoad");
+    }
+
+    /** Fails if a client gets a wrong count from a command or a query. The members keep running. */
+    private void upgrade(String member, String load) throws IOException {
+        for (int i = 1; i <= 3; i++) {
+            members.add(MixedProgram.ofLastRelease(directory, member, addresses, "n" + i));
+        }
+        members.forEach(started -> started.process().awaitLine("ready"::equals));
+        clients.add(MixedProgram.ofLastRelease(directory, load, addresses, "0"));
+        clients.add(MixedProgram.ofThisVersion(directory, load, addresses, "1"));
+        clients.forEach(MixedProgram::awaitProgress);
+
+        for (int i = 0; i < members.size(); i++) {
+            members.get(i).stop();
+            members.set(i, MixedProgram.ofThisVersion(directory, member, addresses, "n" + (i + 1)));
+            members.get(i).process().awaitLine("ready"::equals);
+            clients.forEach(MixedProgram::awaitProgress);
+        }
+        // This client of the last release opens its session with upgraded members.
+        clients.add(MixedProgram.ofLastRelease(directory, load, addresses, "2"));
+        for (MixedProgram client : clients) {
+            client.awaitProgress();
+            client.stop();
         }
     }
 }

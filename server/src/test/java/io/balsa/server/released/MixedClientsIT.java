@@ -26,41 +26,10 @@ class MixedClientsIT {
     /** Pipelines more writes than the window of a session holds, and checks their order. */
     private static final Path BULK_LOAD = MixedProgram.source("BulkLoad");
 
-    /** Fails unless a follower names the leader, the leader names itself, and both wait for another one on request. */
-    private static final String NEXT_LEADER =
-            """
-            import io.balsa.raft.core.NodeId;
-            import io.balsa.raft.port.ClientResponse;
-            import io.balsa.raft.internal.health.NextLeader;
-            import io.balsa.raft.internal.network.client.*;
-            import io.balsa.raft.internal.peers.HostAndPort;
-            import io.balsa.raft.internal.port.*;
-            import java.util.Optional;
-            public class AskForLeader {
-                public static void main(String[] args) {
-                    try (var leader = connect(args[0]); var follower = connect(args[1])) {
-                        var any = NextLeader.after(Optional.empty());
-                        var done = (ClientResponse.Done) leader.submit(any).join();
-                        NodeId outgoing = leaderIn(follower.submit(any).join());
-                        var atLeader = leader.submit(NextLeader.afterReceiver());
-                        var atFollower = follower.submit(NextLeader.after(Optional.of(outgoing)));
-                        NodeId next = NodeId.of(args[2]);
-                        leader.submit(new ClientRequest.TransferLeadership(Optional.of(next))).join();
-                        done = (ClientResponse.Done) atFollower.join();
-                        if (!leaderIn(atLeader.join()).equals(next)) {
-                            throw new AssertionError(atLeader.join());
-                        }
-                    }
-                }
-                static NodeId leaderIn(ClientResponse response) {
-                    return ((ClientResponse.NotLeader) response).leader().orElseThrow().id();
-                }
-                static NettyRaftService connect(String address) {
-                    return new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT
-                            .withRequestTimeoutMillis(60_000).withConnectTimeoutMillis(60_000));
-                }
-            }
-            """;
+    private static final Path TWINS = MixedProgram.source("Twins");
+
+    /** Other programs would miss a rejection of its request, since clients then retry by their timers. */
+    private static final Path NEXT_LEADER = MixedProgram.source("AskForLeader");
 
     @TempDir
     private Path directory;
@@ -123,43 +92,24 @@ class MixedClientsIT {
         assertThat(Cli.runAt(address, "health", "--wait=2m").succeeded()).contains("3 of 3 voters work");
     }
 
-    /** Other tests would miss a rejection of this request, since clients then retry by their timers. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void serversOfTheOtherVersionNameTheNextLeader(boolean areServersOld) throws Exception {
-        ReleasedServer released = ReleasedServer.last();
-        if (areServersOld) {
-            cluster.ids().forEach(id -> cluster.downgrade(id, released));
-        }
-        cluster.startAll();
-        String follower = follower();
-        awaitLeaderAt(follower);
-        String[] arguments = {cluster.address(cluster.awaitLeader()), cluster.address(follower), follower};
-        Path source = Files.writeString(directory.resolve("AskForLeader.java"), NEXT_LEADER);
-
-        if (areServersOld) {
-            ReleasedProgram.compile(source, directory).run(arguments);
-        } else {
-            released.runSource(directory, source, arguments).succeeded();
-        }
-    }
-
     @Test
-    void aNewClientPipelinesWritesToOldServers() throws Exception {
+    void aNewClientWorksWithOldServers() throws Exception {
         ReleasedServer released = ReleasedServer.last();
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
         String follower = follower();
         awaitLeaderAt(follower);
+        String address = cluster.address(follower);
+        Path classes = Files.createDirectory(directory.resolve("classes"));
 
-        ReleasedProgram.compile(BULK_LOAD, Files.createDirectory(directory.resolve("classes")))
-                .run(cluster.address(follower));
-        Cli.runAt(cluster.address(follower), "lock", "run", "job", "--timeout=2m", "--", "true")
-                .succeeded();
+        ReleasedProgram.compile(TWINS, classes).run(address);
+        ReleasedProgram.compile(BULK_LOAD, classes).run(address);
+        Cli.runAt(address, "lock", "run", "job", "--timeout=2m", "--", "true").succeeded();
+        ReleasedProgram.compile(NEXT_LEADER, classes).run(leaderAndFollower());
     }
 
     @Test
-    void anOldClientFollowsTheHintOfANewFollower() {
+    void anOldClientWorksWithNewServers() {
         ReleasedServer released = ReleasedServer.last();
         cluster.startAll();
         String address = cluster.address(follower());
@@ -168,29 +118,16 @@ class MixedClientsIT {
         assertThat(runReleased(released, address, "kv", "get", "city")).isEqualTo("Oslo\n");
         runReleased(released, address, "lock", "run", "job", "--", "true");
         assertThat(runReleased(released, address, "health", "--wait=2m")).contains("3 of 3 voters work");
+        released.runSource(directory, TWINS, address).succeeded();
         released.runSource(directory, BULK_LOAD, address).succeeded();
+        released.runSource(directory, NEXT_LEADER, leaderAndFollower()).succeeded();
     }
 
-    /** A new client reads the reason from an old server's text, and an old client still finds it in a new one's. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aClientRecognizesTheRejectionsOfTheOtherVersion(boolean isServerOld) throws Exception {
-        ReleasedServer released = ReleasedServer.last();
-        Path source = MixedProgram.source("Rejections");
-        try (JarCluster single = JarCluster.of(Files.createDirectory(directory.resolve("single")), 1)) {
-            single.addConfiguration("cap: {availability: {rate_limit: {requests_per_second: 5, burst_size: 5}}}\n");
-            if (isServerOld) {
-                single.downgrade("n1", released);
-            }
-            single.startAll();
-            String address = single.address(single.awaitLeader());
-
-            if (isServerOld) {
-                ReleasedProgram.compile(source, directory).run(address);
-            } else {
-                released.runSource(directory, source, address).succeeded();
-            }
-        }
+    /** The arguments of {@link #NEXT_LEADER}. */
+    private String[] leaderAndFollower() {
+        String follower = follower();
+        awaitLeaderAt(follower);
+        return new String[] {cluster.address(cluster.awaitLeader()), cluster.address(follower), follower};
     }
 
     private String runReleased(ReleasedServer released, String address, String... command) {

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.ReleasedServer;
 import io.balsa.server.support.Repository;
+import io.balsa.server.support.SourceProgram;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A running program of {@code src/test/resources/mixed}, on the library of the last release or of this version. */
@@ -21,10 +21,8 @@ record MixedProgram(JarProcess process) implements AutoCloseable {
     }
 
     static MixedProgram ofThisVersion(Path directory, String name, String... arguments) {
-        List<String> all = new ArrayList<>(
-                List.of("-cp", JarProcess.jar().toString(), source(name).toString()));
-        all.addAll(List.of(arguments));
-        return new MixedProgram(JarProcess.startJava(directory, all));
+        String jar = JarProcess.jar().toString();
+        return new MixedProgram(SourceProgram.start(directory, "this-version", jar, source(name), arguments));
     }
 
     static Path source(String name) {

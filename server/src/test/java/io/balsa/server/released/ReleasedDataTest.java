@@ -82,6 +82,7 @@ class ReleasedDataTest {
                 StateClient client = StateClient.connect(cluster.addresses(), expected.optionsForBackup())) {
             assertThat(expected.part("keysInBackup")).isNotEmpty();
             ExpectedState.assertKeys(session, expected.part("keysInBackup"), false);
+            expected.assertTtls(session);
             expected.assertUsersInBackup(client);
         }
     }

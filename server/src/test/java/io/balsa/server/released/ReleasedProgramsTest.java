@@ -52,9 +52,13 @@ class ReleasedProgramsTest {
             entry("StoredMembers", 3),
             entry("StoredImports", 2));
 
-    /** These share their name with an earlier program. They take all of the data, and this many free ports. */
-    private static final Map<String, Integer> WITH_ALL_DATA =
-            Map.of("5b1043c9/StoredGroups", 3, "edee71be/StoredGroups", 1, "2c31934a/StoredGroups", 1);
+    /** These take all of the data, and this many free ports. An earlier program may have the same name. */
+    private static final Map<String, Integer> WITH_ALL_DATA = Map.ofEntries(
+            entry("5b1043c9/StoredGroups", 3),
+            entry("edee71be/StoredGroups", 1),
+            entry("2c31934a/StoredGroups", 1),
+            entry("a117b32b/StoredGroups", 1),
+            entry("a117b32b/StoredShop", 1));
 
     /** These need servers or JVM flags, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
     private static final Set<String> OF_OTHER_TESTS =
@@ -92,11 +96,13 @@ class ReleasedProgramsTest {
             if (program.name().equals("StoredRoles")) {
                 formerPorts.allowListening(STORED_PORT);
             }
-            String copy = data.resolve(DATA_DIRECTORIES.get(program.name())).toString();
-            int freePorts = PORTS.getOrDefault(program.name(), 1);
             if (takesAllData) {
                 run(program, WITH_ALL_DATA.get(name), data.toString());
-            } else if (WITH_BACKUPS.contains(name)) {
+                return;
+            }
+            String copy = data.resolve(DATA_DIRECTORIES.get(program.name())).toString();
+            int freePorts = PORTS.getOrDefault(program.name(), 1);
+            if (WITH_BACKUPS.contains(name)) {
                 run(program, freePorts, copy, release.file("backups").toString());
             } else {
                 run(program, freePorts, copy);

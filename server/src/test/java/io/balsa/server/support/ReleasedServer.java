@@ -32,13 +32,14 @@ import javax.tools.ToolProvider;
  */
 public record ReleasedServer(Path classes) {
     /** The last release. Its programs keep working, and its clusters upgrade node by node. */
-    public static final String COMMIT = "2c31934a";
+    public static final String COMMIT = "a117b32b";
 
     private static final String MAIN = "io.balsa.server.Balsa";
 
-    /** The modules whose sources the server needs. */
+    /** The modules whose sources the server and the programs need. */
     private static final List<String> MODULES = List.of(
             "raft",
+            "typed",
             "statemachine",
             "lock",
             "discovery",
@@ -108,9 +109,7 @@ public record ReleasedServer(Path classes) {
 
     /** Like {@link #runSource}, without waiting. The program's standard input stays open. */
     public JarProcess startSource(Path directory, Path source, String... arguments) {
-        List<String> all = new ArrayList<>(List.of("-cp", classPath(), source.toString()));
-        all.addAll(List.of(arguments));
-        return JarProcess.startJava(directory, all);
+        return SourceProgram.start(directory, COMMIT, classPath(), source, arguments);
     }
 
     private String classPath() {
@@ -180,7 +179,8 @@ public record ReleasedServer(Path classes) {
                             program + "logging/LogSetup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroup.java",
                             "raft/src/main/java/io/balsa/raft/RaftGroups.java",
-                            "raft/src/main/java/io/balsa/raft/RaftGroupClient.java")
+                            "raft/src/main/java/io/balsa/raft/RaftGroupClient.java",
+                            "typed/src/main/java/io/balsa/typed/Schema.java")
                     .map(name -> work.resolve(name).toFile())
                     .toList();
             assertThat(compiler.getTask(null, files, null, options, null, files.getJavaFileObjectsFromFiles(first))

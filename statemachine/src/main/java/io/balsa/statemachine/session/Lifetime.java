@@ -46,9 +46,7 @@ public final class Lifetime {
      * use this, also a {@link StateClient}.
      *
      * <p>Such a write never creates a key. If the key is absent, a {@code put} throws {@link NoSuchKeyException}, a
-     * compare-and-set finds a mismatch, and a transaction changes nothing. During a rolling upgrade, the cluster
-     * rejects the write until all its members support it. A {@code CoordinationStateMachine} in the application's own
-     * group has no such check, and its older replicas halt until they are upgraded.
+     * compare-and-set finds a mismatch, and a transaction changes nothing.
      */
     public static Lifetime keep() {
         return KEEP;

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 /** An older server ignores a field that it does not know. So the replicas of a mixed cluster diverge, unless the field has a newer format. */
 class FieldFormatsTest {
     /** The newest formats of the latest release, and the checksum of the rows that they have. Only a release changes these. */
-    private static final int RELEASED_COMMAND = 11;
+    private static final int RELEASED_COMMAND = 12;
 
-    private static final int RELEASED_SNAPSHOT = 9;
-    private static final int RELEASED_CHECKSUM = 891_484_010;
+    private static final int RELEASED_SNAPSHOT = 10;
+    private static final int RELEASED_CHECKSUM = -1_248_182_917;
 
     private static FieldFormats listed;
     private static Set<Command> commands;

@@ -2,25 +2,14 @@ package io.balsa.server.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.health.ApplyCost;
-import io.balsa.raft.internal.port.Version2Texts;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Texts that the last release's clients and scripts rely on, and that no other test provokes. */
+/** Names that the last release's scripts rely on, and that no other test uses. */
 class ReleasedNamesTest {
-    @ParameterizedTest
-    @MethodSource("io.balsa.server.released.Release#withKustomization")
-    void theRejectionsKeepTheirTexts(Release release) throws IOException {
-        assertThat(ExpectedState.of(release).stringsIfAny("rejections"))
-                .<ClientResponse>map(Version2Texts::busy)
-                .isSubsetOf(ApplyCost.OVERLOADED, ApplyCost.CONGESTED, ApplyCost.REPLACED);
-    }
-
     @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#withKustomization")
     void thePresetsRemain(Release release) throws IOException {

@@ -145,11 +145,13 @@ class TransactionReadsTest {
 
     @Test
     void aLockedKeyDelaysNoRangeWithoutIt() {
-        result(commit(put("k/1", ""), put("k/3", "")));
-        prepare(put("k/10", ""));
+        String longKey = "l".repeat(2047);
+        result(commit(put("k/1", ""), put("k/3", ""), put(longKey, "")));
+        prepare(put("k/10", ""), put(longKey + "0", ""));
 
         for (KeyRange range : List.of(
                 KeyRange.ofKey("k/1"),
+                KeyRange.ofKey(longKey),
                 KeyRange.between("k/2", "k/4"),
                 KeyRange.of("k/").first(1))) {
             assertThat(result(session.keyValues().listAsync(range, LINEARIZABLE)))
@@ -158,7 +160,7 @@ class TransactionReadsTest {
         }
         assertThat(result(session.keyValues().countAsync(KeyRange.ofKey("k/"), LINEARIZABLE)))
                 .isZero();
-        assertThat(result(session.keyValues().listAsync(KeyRange.ofKey("k".repeat(512)), LINEARIZABLE)))
+        assertThat(result(session.keyValues().listAsync(KeyRange.ofKey("k".repeat(2048)), LINEARIZABLE)))
                 .isEmpty();
     }
 

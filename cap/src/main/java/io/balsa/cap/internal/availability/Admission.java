@@ -28,7 +28,7 @@ public record Admission(boolean isAdmitted, long waitNanos) {
                 + " ms, or raise cap.availability.rate_limit";
     }
 
-    /** The same for a client of the Raft protocol. One of version 2 reads the rate from these words. */
+    /** The same for a client of the Raft protocol. */
     public ClientResponse.Busy rejection(int ratePerSecond) {
         return new ClientResponse.Busy(
                 rejection() + " from " + ratePerSecond + " per second", ClientResponse.Code.RATE_LIMIT, ratePerSecond);

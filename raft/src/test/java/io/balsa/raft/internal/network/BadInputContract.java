@@ -253,10 +253,10 @@ public abstract class BadInputContract {
     void aHelloOfAnOlderProtocolIsToldWhichReleaseToPassThrough() throws IOException {
         refuses("UNSUPPORTED_VERSION", connection -> {
             HelloReply reply =
-                    connection.greet(goodHello("intruder").setMinVersion(1).setMaxVersion(1));
+                    connection.greet(goodHello("intruder").setMinVersion(2).setMaxVersion(2));
             assertThat(reply.getVerdict()).isEqualTo(HelloReply.Verdict.UNSUPPORTED_VERSION);
             assertThat(reply.getMaxVersion()).isEqualTo(ProtocolVersions.CURRENT.max());
-            assertThat(reply.getReason()).contains("upgrade that side to release 5b1043c9 first", "upgrading.md");
+            assertThat(reply.getReason()).contains("upgrade that side to release a117b32b first", "upgrading.md");
         });
     }
 
@@ -265,9 +265,9 @@ public abstract class BadInputContract {
     void aPeerOfTheLastReleaseIsWelcomeInItsVersion() throws IOException {
         try (RawConnection connection = new RawConnection(port())) {
             HelloReply reply =
-                    connection.greet(goodHello("intruder").setMinVersion(2).setMaxVersion(2));
+                    connection.greet(goodHello("intruder").setMinVersion(2).setMaxVersion(3));
             assertThat(reply.getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
-            assertThat(reply.getVersion()).isEqualTo(2);
+            assertThat(reply.getVersion()).isEqualTo(3);
             exchange(connection);
         }
     }

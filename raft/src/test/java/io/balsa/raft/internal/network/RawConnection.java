@@ -8,6 +8,7 @@ import io.balsa.raft.internal.network.proto.Hello;
 import io.balsa.raft.internal.network.proto.HelloReply;
 import io.balsa.raft.internal.network.proto.PeerFrame;
 import io.balsa.raft.internal.network.wire.PeerCodec;
+import io.balsa.raft.internal.network.wire.ProtocolVersions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,8 +49,8 @@ public final class RawConnection implements AutoCloseable {
     private static Hello.Builder hello(Hello.Kind kind, String cluster) {
         return Hello.newBuilder()
                 .setMagic(MAGIC)
-                .setMinVersion(1)
-                .setMaxVersion(2)
+                .setMinVersion(ProtocolVersions.CURRENT.min())
+                .setMaxVersion(ProtocolVersions.CURRENT.max())
                 .setKind(kind)
                 .setClusterId(cluster);
     }

@@ -1,8 +1,6 @@
 package io.balsa.statemachine.internal.operation;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.internal.port.Version2Texts;
-import io.balsa.raft.internal.port.Version2Texts.StateReason;
 import io.balsa.statemachine.internal.proto.Error;
 import io.balsa.statemachine.internal.proto.Result;
 import java.util.function.Function;
@@ -10,6 +8,9 @@ import java.util.function.Function;
 /**
  * The reason of an error, which travels in each response but is never stored. The bytes of stored results count for a
  * limit, so with one more field, the members of a mixed cluster could reject different commands.
+ *
+ * <p>So the reason of a stored error is read from its message. Those messages are part of the replicated state, and
+ * never change.
  */
 public final class ErrorReasons {
     /** The first byte of an encoded result with an error, since that is field 1 and is preceded by its length. */
@@ -17,27 +18,45 @@ public final class ErrorReasons {
 
     private ErrorReasons() {}
 
-    /** The reason of an error from any server, or from a stored result. */
+    /** The reason of an error in a response, or in a stored result. */
     public static Error.Reason of(Error error) {
         if (error.getReason() != Error.Reason.REASON_UNSPECIFIED) {
             return error.getReason();
         }
-        StateReason reason =
-                switch (error.getCode()) {
-                    case SESSION_EXPIRED -> Version2Texts.ofExpiredSession(error.getMessage());
-                    case INVALID -> Version2Texts.ofInvalid(error.getMessage());
-                    case LIMIT -> Version2Texts.ofLimit(error.getMessage());
-                    default -> StateReason.OTHER;
-                };
-        return switch (reason) {
-            case OTHER -> Error.Reason.OTHER;
-            case SESSION_OF_ANOTHER_CLIENT -> Error.Reason.SESSION_OF_ANOTHER_CLIENT;
-            case UNKNOWN_QUERY -> Error.Reason.UNKNOWN_QUERY;
-            case EXPIRING_VALUE -> Error.Reason.EXPIRING_VALUE;
-            case RESULT_BYTES -> Error.Reason.RESULT_BYTES;
-            case TRANSACTION_READS -> Error.Reason.TRANSACTION_READS;
-            case NEEDS_DELETION -> Error.Reason.NEEDS_DELETION;
+        String message = error.getMessage();
+        return switch (error.getCode()) {
+            case SESSION_EXPIRED -> ofExpiredSession(message);
+            case INVALID -> ofInvalid(message);
+            case LIMIT -> ofLimit(message);
+            default -> Error.Reason.OTHER;
         };
+    }
+
+    private static Error.Reason ofExpiredSession(String message) {
+        return message.equals("the session with this id belongs to another client")
+                ? Error.Reason.SESSION_OF_ANOTHER_CLIENT
+                : Error.Reason.OTHER;
+    }
+
+    private static Error.Reason ofInvalid(String message) {
+        if (message.equals("an empty query")) {
+            return Error.Reason.UNKNOWN_QUERY;
+        }
+        return message.contains("' ends by itself; only one of the groups")
+                ? Error.Reason.EXPIRING_VALUE
+                : Error.Reason.OTHER;
+    }
+
+    private static Error.Reason ofLimit(String message) {
+        if (message.startsWith("the results that clients did not acknowledge")) {
+            return Error.Reason.RESULT_BYTES;
+        }
+        if (message.startsWith("the values that the transaction reads")) {
+            return Error.Reason.TRANSACTION_READS;
+        }
+        return message.endsWith(" keys") || message.endsWith(" counters") || message.startsWith("keys and values")
+                ? Error.Reason.NEEDS_DELETION
+                : Error.Reason.OTHER;
     }
 
     /** An encoded {@link Result} as a session stores it. */

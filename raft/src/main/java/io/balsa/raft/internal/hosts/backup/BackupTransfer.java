@@ -128,7 +128,10 @@ public final class BackupTransfer {
         }
     }
 
-    /** Empty from an earlier version. That rejects the request, or passes it to the application as a query, which may respond with anything. */
+    /**
+     * Empty from a node with only one group. That rejects the request, or passes it to the application as a query,
+     * which may respond with anything.
+     */
     private static String catalogEntry(RaftService node) throws NotSentException {
         ClientResponse response = node.submit(
                         new ClientRequest.ForPart(ReplicaService.DEFINITION, new byte[0], false, ANSWER_MILLIS))
@@ -141,12 +144,10 @@ public final class BackupTransfer {
         throw new NotSentException(reasonOf(response));
     }
 
-    /** The last release rejects the request. */
     private static MemberNotes notes(RaftService node, long index) throws NotSentException {
         return switch (node.submit(BackupNotesService.request(index, ANSWER_MILLIS))
                 .join()) {
             case ClientResponse.Answer answer -> MemberNotes.decode(answer.answer());
-            case ClientResponse.Invalid _ -> MemberNotes.NONE;
             case ClientResponse other -> throw new NotSentException(reasonOf(other));
         };
     }
@@ -220,8 +221,6 @@ public final class BackupTransfer {
             return unavailable.reason();
         } else if (response instanceof ClientResponse.Invalid invalid) {
             return invalid.reason();
-        } else if (response instanceof ClientResponse.Status) {
-            return "this node runs an earlier version of Balsa, which can't send a backup; update the node";
         } else if (response instanceof ClientResponse.Busy) {
             return "this node has too many requests";
         } else if (response instanceof ClientResponse.NotLeader || response instanceof ClientResponse.ReadTimedOut) {

@@ -11,7 +11,6 @@ import io.balsa.raft.internal.health.Reading;
 import io.balsa.raft.internal.network.proto.GroupList;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
-import io.balsa.raft.internal.port.Version2Texts;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeStatus;
@@ -64,9 +63,7 @@ public record GroupSummary(
                             List.copyOf(group.getVotersList()),
                             List.copyOf(group.getLearnersList()),
                             group.getProblem(),
-                            group.hasOnlyPreventsRestart()
-                                    ? group.getOnlyPreventsRestart()
-                                    : Version2Texts.onlyPreventsRestart(group.getProblem()),
+                            group.getOnlyPreventsRestart(),
                             List.copyOf(group.getWarningsList()),
                             List.copyOf(group.getHostWarningsList()),
                             List.copyOf(group.getBehindList())))

@@ -18,7 +18,6 @@ import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.MemoryBudget;
 import io.balsa.raft.internal.port.RequestTrace;
-import io.balsa.raft.internal.port.Version2Texts;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
@@ -47,8 +46,7 @@ public final class ClientCodec {
                 MemoryUse.class,
                 RejectionCodec.class,
                 MemoryBudget.class,
-                ClientResponse.Code.class,
-                Version2Texts.class);
+                ClientResponse.Code.class);
         // The JDK generates a class when a pattern switch first runs, which takes heap and time.
         builderOf(new ClientRequest.Status());
         builderOf(new ClientResponse.Done());

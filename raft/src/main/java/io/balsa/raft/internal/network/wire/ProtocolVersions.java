@@ -14,10 +14,10 @@ public record ProtocolVersions(int min, int max) {
      * The versions that this build supports. A release that changes the protocol raises the newest one, and a release
      * that deletes a fallback raises the oldest one.
      */
-    public static final ProtocolVersions CURRENT = new ProtocolVersions(2, 3);
+    public static final ProtocolVersions CURRENT = new ProtocolVersions(3, 3);
 
     /** For each version that is no longer supported, the last release that speaks both it and the next one. */
-    private static final Map<Integer, String> BRIDGES = Map.of(1, "5b1043c9");
+    private static final Map<Integer, String> BRIDGES = Map.of(1, "5b1043c9", 2, "a117b32b");
 
     public ProtocolVersions {
         if (min < 1 || max < min) {

@@ -1,44 +1,33 @@
 package io.balsa.raft.internal.network.wire;
 
 import io.balsa.raft.internal.network.proto.ClientResponseFrame;
-import io.balsa.raft.internal.port.Version2Texts;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ClientResponse.Code;
 
-/**
- * Converts the codes of rejections. A server sends its code whatever the version of the connection, since a client of
- * version 2 skips the field. So a rejection without one comes from a server of version 2.
- */
+/** Converts rejections and their codes. */
 final class RejectionCodec {
     private RejectionCodec() {}
 
     static ClientResponse.Busy busy(ClientResponseFrame frame) throws MalformedFrameException {
         ClientResponseFrame.Busy busy = frame.getBusy();
         FrameChecks.notNegative(busy.getRatePerSecond(), "rate");
-        return hasCode(frame)
-                ? new ClientResponse.Busy(busy.getReason(), codeOf(frame), busy.getRatePerSecond())
-                : Version2Texts.busy(busy.getReason());
+        return new ClientResponse.Busy(busy.getReason(), codeOf(frame), busy.getRatePerSecond());
     }
 
     static ClientResponse.Unavailable unavailable(ClientResponseFrame frame) {
-        String reason = frame.getUnavailable().getReason();
-        return hasCode(frame)
-                ? new ClientResponse.Unavailable(reason, codeOf(frame))
-                : Version2Texts.unavailable(reason);
+        return new ClientResponse.Unavailable(frame.getUnavailable().getReason(), codeOf(frame));
     }
 
     static ClientResponse.Refused refused(ClientResponseFrame frame) {
         ClientResponseFrame.Refused refused = frame.getRefused();
-        return hasCode(frame)
-                ? new ClientResponse.Refused(refused.getTryAgain(), refused.getReason(), codeOf(frame))
-                : Version2Texts.refused(refused.getTryAgain(), refused.getReason());
+        return new ClientResponse.Refused(refused.getTryAgain(), refused.getReason(), codeOf(frame));
     }
 
     static ClientResponse invalid(ClientResponseFrame frame) {
         ClientResponseFrame.Invalid invalid = frame.getInvalid();
         String reason = invalid.getReason();
         if (invalid.getDenied()) {
-            return hasCode(frame) ? new ClientResponse.Denied(reason, codeOf(frame)) : Version2Texts.denied(reason);
+            return new ClientResponse.Denied(reason, codeOf(frame));
         }
         return invalid.getNoRoom() ? new ClientResponse.NoRoom(reason) : new ClientResponse.Invalid(reason);
     }
@@ -55,10 +44,6 @@ final class RejectionCodec {
             case WORKER_PROMOTION -> ClientResponseFrame.Code.WORKER_PROMOTION;
             case UNKNOWN_QUERY -> ClientResponseFrame.Code.UNKNOWN_QUERY;
         };
-    }
-
-    private static boolean hasCode(ClientResponseFrame frame) {
-        return frame.getCode() != ClientResponseFrame.Code.UNSPECIFIED;
     }
 
     private static Code codeOf(ClientResponseFrame frame) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param warning why the state may be unable to read this backup; empty if there is no such suspicion
  */
 public record MemberNotes(Map<String, String> stores, String incarnation, String warning) {
-    /** Those of a coordination node, and of an earlier version. */
+    /** Those of a coordination node, and of a backup that an earlier version has saved. */
     public static final MemberNotes NONE = new MemberNotes(Map.of(), "", "");
 
     private static final String STORE = "store.";

@@ -7,6 +7,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.core.SnapshotMetadata;
+import io.balsa.raft.internal.hosts.catalog.ReplicaService;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.internal.storage.backup.BackupFile;
@@ -89,16 +90,17 @@ class BackupTransferTest {
     }
 
     @Test
-    void theBackupFromAnEarlierVersionHasNoDefinition() throws IOException {
+    void theBackupFromANodeWithOneGroupHasNoDefinition() throws IOException {
         for (ClientResponse response : List.of(
                 new ClientResponse.Invalid("no such part"), new ClientResponse.Answer(7, new byte[] {1, 2}, false))) {
-            RaftService earlier = request -> request instanceof ClientRequest.ForPart
-                    ? CompletableFuture.completedFuture(response)
+            ClientResponse notes = new ClientResponse.Answer(0, MemberNotes.NONE.encode());
+            RaftService node = request -> request instanceof ClientRequest.ForPart forPart
+                    ? CompletableFuture.completedFuture(
+                            forPart.part().equals(ReplicaService.DEFINITION) ? response : notes)
                     : sending(snapshot.toByteArray()).submit(request);
             BackupFile saved = BackupTransfer.saveGroup(
-                    earlier, "a", temporary.resolve("backup"), EncryptionKeys.NONE, Optional.empty());
+                    node, "a", temporary.resolve("backup"), EncryptionKeys.NONE, Optional.empty());
             assertThat(saved.origin().catalogEntry()).isEmpty();
-            assertThat(saved.origin().notes()).isEqualTo(MemberNotes.NONE);
         }
     }
 
@@ -143,15 +145,5 @@ class BackupTransferTest {
                         .metadata()
                         .index())
                 .isEqualTo(7);
-    }
-
-    /** An older server ignores the field for a part of a snapshot, and answers with its status. */
-    @Test
-    void anOlderServerIsNamedAsTheReason() {
-        Path file = temporary.resolve("backup");
-        assertThatThrownBy(() -> BackupTransfer.save(
-                        request -> CompletableFuture.completedFuture(status()), file, EncryptionKeys.NONE))
-                .hasMessageContaining("earlier version of Balsa, which can't send a backup");
-        assertThat(file).doesNotExist();
     }
 }

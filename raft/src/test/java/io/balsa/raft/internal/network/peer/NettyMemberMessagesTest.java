@@ -14,6 +14,7 @@ import io.balsa.raft.internal.network.client.FaultyProxy;
 import io.balsa.raft.internal.network.proto.Hello;
 import io.balsa.raft.internal.network.proto.HelloReply;
 import io.balsa.raft.internal.network.proto.PeerFrame;
+import io.balsa.raft.internal.network.wire.ProtocolVersions;
 import io.balsa.raft.internal.peers.HostAndPort;
 import io.balsa.raft.internal.peers.NodeIdentity;
 import io.balsa.raft.internal.peers.TransportLimits;
@@ -138,7 +139,7 @@ class NettyMemberMessagesTest {
                 connection.readFrame(Hello.parser());
                 connection.writeFrame(HelloReply.newBuilder()
                         .setVerdict(HelloReply.Verdict.WELCOME)
-                        .setVersion(2)
+                        .setVersion(ProtocolVersions.CURRENT.max())
                         .setClusterId("test")
                         .setNodeId("b")
                         .setStoreId(ByteString.copyFrom(NodeIdentity.randomId()))

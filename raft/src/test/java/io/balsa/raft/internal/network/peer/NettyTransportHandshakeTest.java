@@ -155,7 +155,7 @@ class NettyTransportHandshakeTest {
     private static HelloReply.Builder welcome(String node) {
         return HelloReply.newBuilder()
                 .setVerdict(Verdict.WELCOME)
-                .setVersion(2)
+                .setVersion(ProtocolVersions.CURRENT.max())
                 .setClusterId("test")
                 .setNodeId(node);
     }
@@ -249,7 +249,7 @@ class NettyTransportHandshakeTest {
     void olderAndNewerServersFormOneCluster() {
         RecordingReceiver atOld = new RecordingReceiver();
         RecordingReceiver atNew = new RecordingReceiver();
-        NettyTransport old = transport("test", A, new ProtocolVersions(1, 2), B);
+        NettyTransport old = transport("test", A, new ProtocolVersions(2, 3), B);
         NettyTransport updated = transport("test", B, ProtocolVersions.CURRENT, A);
         old.start(atOld);
         updated.start(atNew);
@@ -262,27 +262,27 @@ class NettyTransportHandshakeTest {
     @Test
     @Tag("case-93")
     void serversWithoutACommonVersionRefuseEachOther() {
-        NettyTransport old = transport("test", A, new ProtocolVersions(1, 1), B);
+        NettyTransport old = transport("test", A, new ProtocolVersions(2, 2), B);
         NettyTransport updated = transport("test", B, ProtocolVersions.CURRENT, A);
         old.start(new RecordingReceiver());
         updated.start(new RecordingReceiver());
         connect(old, B, updated);
         awaitOneWarning("can't connect to node b at 127.0.0.1:" + updated.port()
-                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 2 to 3, the other side 1 to 1;"
-                + " upgrade that side to release 5b1043c9 first");
+                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 3 to 3, the other side 2 to 2;"
+                + " upgrade that side to release a117b32b first");
     }
 
     @Test
     @Tag("case-93")
     void aServerThatDialsOneOutsideItsRangeNamesTheReleaseToPassThrough() {
-        NettyTransport old = transport("test", A, new ProtocolVersions(1, 1), B);
+        NettyTransport old = transport("test", A, new ProtocolVersions(2, 2), B);
         NettyTransport updated = transport("test", B, ProtocolVersions.CURRENT, A);
         old.start(new RecordingReceiver());
         updated.start(new RecordingReceiver());
         connect(updated, A, old);
         awaitOneWarning("can't connect to node a at 127.0.0.1:" + old.port()
-                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 1 to 1, the other side 2 to 3;"
-                + " upgrade the server to release 5b1043c9 first");
+                + ": UNSUPPORTED_VERSION: this server speaks protocol versions 2 to 2, the other side 3 to 3;"
+                + " upgrade the server to release a117b32b first");
     }
 
     @Test

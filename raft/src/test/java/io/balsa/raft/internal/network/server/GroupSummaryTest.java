@@ -9,29 +9,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupSummaryTest {
-    /** A host of protocol version 2 sends no field. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            value = {
-                "node a has lost its files | true  | true",
-                "node a can't restart      | false | false",
-                "node a can't restart      |       | true",
-                "node a has halted         |       | false"
-            })
-    void aReplicaServesIfItsProblemOnlyPreventsARestart(String problem, Boolean field, boolean serves)
+    @CsvSource({"node a has lost its files, true", "node a can't restart, false"})
+    void aReplicaServesIfItsProblemOnlyPreventsARestart(String problem, boolean onlyPreventsRestart)
             throws IOException {
-        GroupList.Group.Builder group =
-                GroupList.Group.newBuilder().setLeader("a").setProblem(problem);
-        if (field != null) {
-            group.setOnlyPreventsRestart(field);
-        }
+        GroupList.Group.Builder group = GroupList.Group.newBuilder()
+                .setLeader("a")
+                .setProblem(problem)
+                .setOnlyPreventsRestart(onlyPreventsRestart);
         byte[] list = GroupList.newBuilder().addGroups(group).build().toByteArray();
 
         assertThat(GroupSummary.decode(new ClientResponse.Answer(0, list))
                         .getFirst()
                         .serves())
-                .isEqualTo(serves);
+                .isEqualTo(onlyPreventsRestart);
     }
 }

@@ -30,7 +30,7 @@ class ProtocolVersionsTest {
     @Test
     void aServerThatNamesNoVersionInItsRefusalIsOlder() {
         assertThat(Handshake.reasonOf(refusal(0), ProtocolVersions.CURRENT))
-                .startsWith("no common version; upgrade the server to release 5b1043c9 first");
+                .startsWith("no common version; upgrade the server to release a117b32b first");
     }
 
     @Test

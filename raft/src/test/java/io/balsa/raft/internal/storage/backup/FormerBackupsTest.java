@@ -69,7 +69,7 @@ class FormerBackupsTest {
         "store.n1=a, store.n2=b, false",
         "store.n1=a incarnation=0, store.n1=a incarnation=0, false",
         "store.n1=a incarnation=0, store.n1=a incarnation=1, true",
-        // The last release has sent or saved one of them.
+        // An earlier version has saved one of them.
         "'', store.n1=a incarnation=1, false",
         "store.n1=a incarnation=1, '', false"
     })

@@ -146,11 +146,11 @@ public final class KeyPages extends RevisionPages<List<KeyInfo>> {
     }
 
     /**
-     * Ends a range after this key, so that locks of longer keys do not delay it. Empty if a server of the last release
-     * would reject that bound as too long.
+     * Ends a range after this key, so that locks of longer keys do not delay it. Empty if a server would reject
+     * that bound as too long.
      */
     private static String successorOf(String key) {
-        return key.getBytes(StandardCharsets.UTF_8).length < StateLimit.NAME_BYTES.value() ? key + '\0' : "";
+        return key.getBytes(StandardCharsets.UTF_8).length < StateLimit.KEY_BYTES.value() ? key + '\0' : "";
     }
 
     static CompletableFuture<Answer> ask(
@@ -166,7 +166,7 @@ public final class KeyPages extends RevisionPages<List<KeyInfo>> {
         });
     }
 
-    /** A query for one long key has no end; see {@link #successorOf}. */
+    /** A query for one key of the maximum length has no end; see {@link #successorOf}. */
     private static List<KeyInfo> keysOf(KeyList list, KeyRange range) {
         return list.getKeysList().stream()
                 .filter(key -> range.contains(key.getKey()))

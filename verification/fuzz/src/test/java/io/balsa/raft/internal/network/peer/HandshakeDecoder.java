@@ -74,7 +74,7 @@ public final class HandshakeDecoder implements Decoder {
                 : hello.toBuilder()
                         .setMagic(hello().getMagic())
                         .setMinVersion(1)
-                        .setMaxVersion(2 + choices.below(3))
+                        .setMaxVersion(ProtocolVersions.CURRENT.max() + choices.below(3))
                         .setClusterId("a")
                         .build();
     }

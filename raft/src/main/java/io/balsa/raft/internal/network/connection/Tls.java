@@ -10,7 +10,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -22,15 +21,17 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 
-/** Puts TLS before the other handlers of a connection, or leaves it out. Thread-safe. */
+/**
+ * Puts TLS before the other handlers of a connection, or leaves it out. Thread-safe.
+ *
+ * <p>Nodes and clients open it before {@link NetworkLibraries} has checked the version of Netty, so its static
+ * initializers must not call Netty.
+ */
 public final class Tls {
     /** For connections in plain text. */
     public static final Tls NONE = inPlainText(InetAddress::isLoopbackAddress);
 
     private static final NettyTrial TRIAL = new NettyTrial();
-
-    /** The object that has accepted a connection by TLS. A connection in plain text has none. */
-    static final AttributeKey<Tls> ACCEPTED_BY = AttributeKey.valueOf(Tls.class, "acceptedBy");
 
     private final Optional<TlsContext> context;
     private final Predicate<InetAddress> isOnThisMachine;
@@ -104,7 +105,7 @@ public final class Tls {
 
     /** What has accepted a connection by TLS; empty if it is in plain text. */
     public static Optional<Tls> of(Channel accepted) {
-        return Optional.ofNullable(accepted.attr(ACCEPTED_BY).get());
+        return Optional.ofNullable(accepted.attr(TlsDetector.ACCEPTED_BY).get());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.util.AttributeKey;
 import java.util.concurrent.Executor;
 
 /**
@@ -12,6 +13,9 @@ import java.util.concurrent.Executor;
  * the other side learns the way out. A node that is moving to TLS accepts both.
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
+    /** The object that has accepted a connection by TLS. A connection in plain text has none. */
+    static final AttributeKey<Tls> ACCEPTED_BY = AttributeKey.valueOf(Tls.class, "acceptedBy");
+
     /** The type of the first record of TLS. Plain text begins with 0, the first byte of a frame's length. */
     private static final int TLS_HANDSHAKE = 0x16;
 
@@ -39,7 +43,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = context.pipeline();
         if (first.getUnsignedByte(first.readerIndex()) == TLS_HANDSHAKE) {
             TlsContext files = tls.context().orElseThrow();
-            context.channel().attr(Tls.ACCEPTED_BY).set(tls);
+            context.channel().attr(ACCEPTED_BY).set(tls);
             pipeline.addAfter(context.name(), null, new TlsAcceptor(files, onlyNodes));
             pipeline.addAfter(context.name(), null, TlsBoundedHandler.of(files.accepting(onlyNodes), tlsWork));
         } else if (!tls.acceptsPlainText()) {

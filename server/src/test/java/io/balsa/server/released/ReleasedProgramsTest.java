@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import io.balsa.raft.internal.assembly.LocalPorts;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,10 +69,16 @@ class ReleasedProgramsTest {
     private Path classes;
 
     static Stream<Arguments> programs() {
-        return Release.all().stream().flatMap(release -> release.programs().stream()
+        return Release.all().stream()
+                .flatMap(release -> release.programs().stream())
                 .filter(source -> source.getFileName().toString().startsWith("Stored"))
                 .filter(source -> OF_OTHER_TESTS.stream().noneMatch(source::endsWith))
-                .map(source -> Arguments.of(release, source.getFileName().toString(), source)));
+                // The connections of StoredRoles block STORED_PORT for a minute, so it runs last.
+                .sorted(Comparator.comparing(source -> source.endsWith("StoredRoles.java")))
+                .map(source -> Arguments.of(
+                        new Release(source.getParent().getParent()),
+                        source.getFileName().toString(),
+                        source));
     }
 
     @ParameterizedTest(name = "{0}: {1}")

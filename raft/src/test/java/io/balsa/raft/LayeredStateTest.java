@@ -307,7 +307,7 @@ class LayeredStateTest extends GroupFixture {
             layer.member.runExclusively(state -> {
                 AtomicLong count = (AtomicLong) state.value();
                 long before = count.getAndSet(-1);
-                Thread.yield();
+                IntStream.range(0, 1_000).forEach(_ -> Thread.onSpinWait());
                 return count.getAndSet(before);
             });
             get(command);

@@ -23,6 +23,9 @@ public final class NettyVersions {
 
     private static final String PROPERTY = ".version";
 
+    /** This library has versions of its own, and netty-all of Netty 4.0 lists it too. */
+    private static final String TCNATIVE = "netty-tcnative";
+
     private NettyVersions() {}
 
     /**
@@ -82,7 +85,7 @@ public final class NettyVersions {
                     properties.load(content);
                 }
                 for (String name : properties.stringPropertyNames()) {
-                    if (name.endsWith(PROPERTY)) {
+                    if (name.endsWith(PROPERTY) && !name.startsWith(TCNATIVE)) {
                         jars.computeIfAbsent(properties.getProperty(name), version -> new TreeSet<>())
                                 .add(name.substring(0, name.length() - PROPERTY.length()));
                     }

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -30,7 +29,6 @@ public final class Listener {
     private static final Log LOG = Log.of(Listener.class);
     private static final int BACKLOG = 4_096;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
-    static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final NetworkThreads threads;
     private final ChannelGroup connections;
@@ -80,7 +78,7 @@ public final class Listener {
                 })
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Dialer.WATER_MARK)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -101,7 +99,8 @@ public final class Listener {
     }
 
     /**
-     * The address on which a port would listen.
+     * The address on which a port would listen. A node asks before {@link NetworkLibraries} has checked the version of
+     * Netty, so the static initializers of this class must not call Netty.
      *
      * @throws UncheckedIOException if the host is unknown
      */

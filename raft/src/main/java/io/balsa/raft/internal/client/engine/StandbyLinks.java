@@ -16,10 +16,16 @@ import java.util.function.Predicate;
  * password hash. A server without a connection is dialed after a random delay, which spreads the clients of a restarted
  * one.
  *
- * <p>When the last connection closes, all servers are dialed at once. If each of these attempts fails, the client is
- * cut off. Owned by the loop.
+ * <p>When the last connection closes, all servers are dialed at once. If a few quick attempts at each address fail, the
+ * client is cut off. Owned by the loop.
  */
 final class StandbyLinks {
+    /** An address may be a load balancer, which passes some attempts to a stopped server until it notices that. */
+    private static final int QUICK_ATTEMPTS = 5;
+
+    /** How long after the loss of the last connection such an attempt may begin, so that slow failures don't add up. */
+    private static final long QUICK_ATTEMPTS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** The range of a random delay before a dial. */
     private enum Delay {
         /** For a new client. A short command has ended by then, and makes no handshake that it does not need. */
@@ -53,6 +59,9 @@ final class StandbyLinks {
 
     /** Whether the last connection has closed, and none has opened since. */
     private boolean isDisconnected;
+
+    /** When that connection closed. */
+    private long disconnectedNanos;
 
     private boolean isCutOff;
 
@@ -141,6 +150,7 @@ final class StandbyLinks {
         }
         if (!isDisconnected) {
             isDisconnected = true;
+            disconnectedNanos = dispatcher.nanoTime();
             for (Link link : List.copyOf(links.values())) {
                 link.failures = 0;
                 link.hasFailed = false;
@@ -165,7 +175,7 @@ final class StandbyLinks {
         /** The failed attempts since this connection was open, or since the client has lost its last one. */
         private int failures;
 
-        /** Whether those attempts have covered each IP address of the server's name. */
+        /** Whether those attempts have covered each IP address of the server's name, and no quick one is left. */
         private boolean hasFailed;
 
         Link(String address, RaftService service) {
@@ -227,7 +237,7 @@ final class StandbyLinks {
         public void failed(Failure failure, int hosts) {
             inLoop(() -> {
                 // A server that declines a standby connection may still accept the client.
-                hasFailed = failure != Failure.NO_STANDBY && ++failures >= hosts;
+                hasFailed = failure != Failure.NO_STANDBY && ++failures >= hosts && !hasQuickAttemptAfter(failure);
                 if (isDisconnected && !hasFailed) {
                     dial();
                 } else {
@@ -235,6 +245,13 @@ final class StandbyLinks {
                 }
                 noteLoss();
             });
+        }
+
+        /** A rejection is a server's response, and each further one would cost it a handshake. */
+        private boolean hasQuickAttemptAfter(Failure failure) {
+            return failure == Failure.UNREACHABLE
+                    && failures < QUICK_ATTEMPTS
+                    && dispatcher.nanoTime() - disconnectedNanos < QUICK_ATTEMPTS_NANOS;
         }
 
         private void inLoop(Runnable event) {

@@ -178,6 +178,12 @@ class StandbyLinksTest implements MemberPoller.Servers {
         links.get(address).failed(Failure.UNREACHABLE, 1);
     }
 
+    private void fail(String address, int attempts) {
+        for (int i = 0; i < attempts; i++) {
+            fail(address);
+        }
+    }
+
     @Test
     void logsInAtOnceWhereItHasGreetedAndDialsTheOthersLater() {
         greeted.remove("c");
@@ -411,7 +417,7 @@ class StandbyLinksTest implements MemberPoller.Servers {
     }
 
     @Test
-    void isCutOffOnlyAfterANewAttemptAtEachAddress() {
+    void isCutOffOnlyAfterNewAttemptsAtEachAddress() {
         connectToAll();
         for (String follower : List.of("b", "c")) {
             close(follower);
@@ -419,10 +425,12 @@ class StandbyLinksTest implements MemberPoller.Servers {
         }
         close("a");
         assertThat(dials).containsExactly("a", "b", "c");
-        fail("a");
-        fail("b");
+        fail("a", 5);
+        fail("b", 5);
+        fail("c", 4);
         assertThat(contacts).isEmpty();
         fail("c");
+        assertThat(dials).as("without a delay").hasSize(15);
         fail("a");
         assertThat(contacts).containsExactly(false);
 
@@ -431,12 +439,47 @@ class StandbyLinksTest implements MemberPoller.Servers {
     }
 
     @Test
-    void aServerOfTheLastReleaseIsNotTakenForUnreachable() {
+    void isNotCutOffIfALoadBalancerFindsARunningServer() {
+        use();
+        for (int stops = 0; stops < 2; stops++) {
+            close("a");
+            fail("b", 5);
+            fail("c", 5);
+            dials.clear();
+            fail("a", 4);
+            assertThat(dials).containsExactly("a", "a", "a", "a");
+            open("a");
+            timer.advance(60_000);
+        }
+        assertThat(contacts).isEmpty();
+    }
+
+    @Test
+    void slowFailuresDoNotAddUp() {
+        use();
+        close("a");
+        timer.advance(1_000);
+        List.of("a", "b", "c").forEach(this::fail);
+        assertThat(contacts).containsExactly(false);
+    }
+
+    @Test
+    void aRejectionIsNotRetriedAtOnce() {
         use();
         close("a");
         dials.clear();
-        fail("a");
-        fail("b");
+        links.values().forEach(link -> link.failed(Failure.REJECTED, 1));
+        assertThat(dials).isEmpty();
+        assertThat(contacts).containsExactly(false);
+    }
+
+    @Test
+    void aServerOfTheLastReleaseIsNotTakenForUnreachable() {
+        use();
+        close("a");
+        fail("a", 5);
+        fail("b", 5);
+        dials.clear();
         links.get("c").failed(Failure.NO_STANDBY, 1);
         assertThat(dials).containsExactly("c");
         open("c");
@@ -447,6 +490,7 @@ class StandbyLinksTest implements MemberPoller.Servers {
     void eachHostOfANameGetsAnAttempt() {
         use();
         close("a");
+        timer.advance(1_000);
         dials.clear();
         fail("b");
         fail("c");

@@ -131,7 +131,7 @@ public final class SessionLiveness {
         }
     }
 
-    /** Reports that the client has no connection, and that a new attempt at each address has failed. */
+    /** Reports that the client has no connection, and that new attempts at each address have failed. */
     public void cutOff() {
         unanswered();
     }

@@ -27,9 +27,11 @@ class ChangedNamesListenerTest {
     private final ChangedNamesListener listener =
             new ChangedNamesListener("the test", this::onChange, Thread::startVirtualThread, this::inTurn);
 
+    private boolean isDown;
+
     private void onChange(Set<String> names) {
         calls.add(names);
-        if (!Collections.disjoint(names, bad)) {
+        if (isDown || !Collections.disjoint(names, bad)) {
             throw new AssertionError("a mistyped value");
         }
     }
@@ -64,6 +66,51 @@ class ChangedNamesListenerTest {
         return calls.removeFirst();
     }
 
+    /** Each call as one string of its names. */
+    private List<String> nextRetries(int count) throws InterruptedException {
+        List<String> retries = new ArrayList<>();
+        while (retries.size() < count) {
+            retries.add(String.join("", nextRetry()));
+        }
+        return retries;
+    }
+
+    @Test
+    void aListenerThatIsDownGetsOneCallPerRoundAndAFewNamesInTurn() throws InterruptedException {
+        isDown = true;
+        change("a", "b", "c", "d", "e");
+        assertThat(nextRetries(11)).containsExactly("a", "b", "c", "abcde", "d", "e", "a", "abcde", "b", "c", "d");
+
+        isDown = false;
+        assertThat(nextRetries(1)).containsExactly("abcde");
+        change("a", "f");
+        assertThat(calls).as("no name counts as failed").containsExactly(Set.of("a", "f"));
+    }
+
+    @Test
+    void aListenerThatRecoversDuringARoundGetsTheRestTogether() throws InterruptedException {
+        isDown = true;
+        change("a", "b", "c", "d", "e");
+        assertThat(nextRetries(1)).containsExactly("a");
+        isDown = false;
+        assertThat(nextRetries(3)).containsExactly("b", "cde", "a");
+    }
+
+    @Test
+    void failedNamesThatChangeAgainArriveTogether() {
+        isDown = true;
+        change("a", "b", "c");
+        change("a", "b", "d");
+        assertThat(calls).containsExactly(Set.of("a", "b", "c"), Set.of("d"), Set.of("a", "b"));
+    }
+
+    @Test
+    void manyBadValuesDoNotBlockAGoodOneForGood() throws InterruptedException {
+        bad.addAll(List.of("a", "b", "c", "d"));
+        change("a", "b", "c", "d", "e");
+        assertThat(nextRetries(6)).containsExactly("a", "b", "c", "abcde", "d", "e");
+    }
+
     @Test
     void newNamesArriveTogetherAndWithoutTheFailedOnes() {
         bad.add("bad");
@@ -87,11 +134,10 @@ class ChangedNamesListenerTest {
     }
 
     @Test
-    void eachFailedNameIsRetriedAloneUntilItIsAccepted() throws InterruptedException {
+    void aBadValueIsRetriedWithoutTheNamesThatWereAccepted() throws InterruptedException {
         bad.add("b");
         change("a", "b", "c");
-        assertThat(List.of(nextRetry(), nextRetry(), nextRetry(), nextRetry(), nextRetry()))
-                .containsExactly(Set.of("a"), Set.of("b"), Set.of("c"), Set.of("b"), Set.of("b"));
+        assertThat(nextRetries(6)).containsExactly("a", "bc", "b", "c", "b", "b");
     }
 
     @Test
@@ -112,7 +158,7 @@ class ChangedNamesListenerTest {
         }
         inBackoff.close();
 
-        assertThat(calls).containsExactly(Set.of("old"), Set.of("a", "b", "c"), Set.of("a"), Set.of("b"), Set.of("c"));
+        assertThat(calls).map(names -> String.join("", names)).containsExactly("old", "abc", "a", "bc", "b", "c");
     }
 
     @Test
@@ -121,8 +167,7 @@ class ChangedNamesListenerTest {
         change("a", "b");
         assertThat(nextRetry()).containsExactly("a");
         change("x", "y");
-        assertThat(List.of(nextRetry(), nextRetry(), nextRetry()))
-                .containsExactly(Set.of("x"), Set.of("y"), Set.of("b"));
+        assertThat(nextRetries(4)).containsExactly("x", "by", "y", "b");
     }
 
     @Test

@@ -133,6 +133,14 @@ class TrainingSetupTest {
     }
 
     @Test
+    void aNodeInMemoryThatListsNoOtherStaysReal() throws Exception {
+        assertThat(train(0, "balsa.node-id=n1 balsa.in-memory=true locks=true"))
+                .contains("> node n1", "> locked")
+                .doesNotContain(ANNOUNCEMENT);
+        assertThat(image).isEmptyDirectory();
+    }
+
+    @Test
     void theOptOutStartsTheConfiguredNode() throws Exception {
         assertThat(train(0, "balsa.node-id=n1 locks=true balsa.wait-for-cluster=1m " + OPT_OUT))
                 .contains("> node n1", "> locked")

@@ -6,8 +6,10 @@ import io.balsa.spring.internal.startup.Launch;
 import io.balsa.spring.internal.startup.StartFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -21,8 +23,9 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * Overrides the properties that a training run can't have, since it is part of a build; see {@link
- * Launch#isTrainingRun}. A client stays one, but does not wait. Any other application gets the stand-in of {@link
- * EmbeddedNode}. So does a client that lacks its addresses or secrets, since it must not connect without them.
+ * Launch#isTrainingRun}. A client stays one, but does not wait, and a node in memory that lists no other node starts as
+ * configured. Any other application gets the stand-in of {@link EmbeddedNode}. So do those two if they lack their
+ * addresses or secrets, since they must not start without them.
  */
 final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
     private static final Log LOG = Log.of(TrainingSetup.class);
@@ -56,7 +59,12 @@ final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentP
         environment
                 .getPropertySources()
                 .addLast(new MapPropertySource(SOURCE + " (defaults)", Map.of("balsa.node-id", NODE_ID)));
-        boolean isClient = isCompleteClient(Binder.get(environment));
+        Optional<BalsaProperties> real = propertiesOfRealStart(Binder.get(environment));
+        if (real.filter(TrainingSetup::isLoneNodeInMemory).isPresent()) {
+            environment.getPropertySources().addFirst(new MapPropertySource(SOURCE, Map.of(Launch.REDIRECT, false)));
+            return;
+        }
+        boolean isClient = real.isPresent();
         environment.getPropertySources().addFirst(new MapPropertySource(SOURCE, isClient ? OF_CLIENT : OF_STAND_IN));
         if (isClient) {
             // Logging is not set up before the bootstrap context closes.
@@ -66,19 +74,33 @@ final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentP
         }
     }
 
-    private static boolean isCompleteClient(Binder binder) {
+    /** Such a node has no data and no peers, so its locks mean as much in a build as in any other run. */
+    private static boolean isLoneNodeInMemory(BalsaProperties properties) {
+        return properties.mode() == BalsaProperties.Mode.EMBEDDED
+                && properties.inMemory()
+                && !properties.join()
+                && List.copyOf(properties.nodes().keySet()).equals(List.of(properties.nodeId()));
+    }
+
+    /** Empty if the application needs the stand-in. */
+    static Optional<BalsaProperties> propertiesOfRealStart(Binder binder) {
         try {
             BalsaProperties properties = binder.bindOrCreate(
                     "balsa", Bindable.of(BalsaProperties.class), new ClusterNodesText(BindHandler.DEFAULT));
-            if (properties.mode() != BalsaProperties.Mode.CLIENT) {
-                return false;
+            String addresses;
+            if (properties.mode() == BalsaProperties.Mode.CLIENT) {
+                addresses = ClientAddresses.of(properties);
+            } else if (isLoneNodeInMemory(properties)) {
+                addresses = String.join(",", properties.nodes().values()) + properties.bindAddress();
+                EncryptionProperties.of(binder.bindOrCreate("balsa.encryption", NodeProperties.Encryption.class));
+            } else {
+                return Optional.empty();
             }
-            String addresses = ClientAddresses.of(properties);
             TlsProperties.of(properties, binder);
             UserProperties.of(properties);
             BalsaProperties.Tls tls = properties.tls();
             Path key = binder.bind("balsa.cluster.key", Path.class).orElse(null);
-            return Stream.of(key, tls.authority(), tls.certificate(), tls.key())
+            boolean isComplete = Stream.of(key, tls.authority(), tls.certificate(), tls.key())
                             .filter(Objects::nonNull)
                             .allMatch(Files::isReadable)
                     // The binder leaves the placeholder of a variable that is not set.
@@ -89,9 +111,10 @@ final class TrainingSetup implements ApplicationListener<ApplicationEnvironmentP
                                     properties.password(),
                                     properties.token())
                             .noneMatch(text -> text != null && text.matches(".*\\$\\{.+}.*"));
+            return isComplete ? Optional.of(properties) : Optional.empty();
         } catch (StartFailure | BindException _) {
             // The real start reports it, if it is a mistake.
-            return false;
+            return Optional.empty();
         }
     }
 

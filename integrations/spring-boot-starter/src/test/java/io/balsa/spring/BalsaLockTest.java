@@ -20,7 +20,6 @@ import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -86,8 +85,8 @@ class BalsaLockTest {
         }
 
         @BalsaLock(value = "slow", ttl = "10s")
-        String wait(CountDownLatch started) throws InterruptedException {
-            started.countDown();
+        String wait(CompletableFuture<LockLease> started) throws InterruptedException {
+            started.complete(CurrentLock.lease());
             new CountDownLatch(1).await();
             return "never";
         }
@@ -110,7 +109,8 @@ class BalsaLockTest {
         }
 
         @BalsaLock(value = "soon", ttl = "10s")
-        CompletableFuture<String> soon(CompletableFuture<String> work) {
+        CompletableFuture<String> soon(CompletableFuture<LockLease> started, CompletableFuture<String> work) {
+            started.complete(CurrentLock.lease());
             return work;
         }
 
@@ -190,9 +190,8 @@ class BalsaLockTest {
     }
 
     @Test
-    @Tag("slow")
-    void theThreadIsInterruptedWhenTheLockIsLost() throws InterruptedException {
-        CountDownLatch started = new CountDownLatch(1);
+    void theThreadIsInterruptedWhenTheLockIsLost() {
+        CompletableFuture<LockLease> started = new CompletableFuture<>();
         CompletableFuture<String> call = CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -202,18 +201,17 @@ class BalsaLockTest {
                     }
                 },
                 ThreadKinds.executor());
-        started.await();
-        takeAway("slow");
+        takeAway(started.join());
         assertThat(call)
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
                 .withCauseInstanceOf(LockLostException.class);
     }
 
-    private static void takeAway(String key) {
-        locks.describe(key)
-                .holders()
-                .forEach(holder -> context.getBean(Session.class).locks().release(LockId.parse(holder.id())));
+    /** The holder learns of it from a renewal, so this one does not wait until that is due. */
+    private static void takeAway(LockLease lease) {
+        context.getBean(Session.class).locks().release(LockId.parse(lease.id()));
+        assertThat(lease.renew(TTL)).isFalse();
     }
 
     /** The threads of each pool may all be blocked by the application. */
@@ -222,12 +220,13 @@ class BalsaLockTest {
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<Throwable> loss = new CompletableFuture<>();
         CompletableFuture<String> thread = new CompletableFuture<>();
-        CompletableFuture<?> followed = orders.soon(work).whenComplete((value, failure) -> {
+        CompletableFuture<LockLease> started = new CompletableFuture<>();
+        CompletableFuture<?> followed = orders.soon(started, work).whenComplete((value, failure) -> {
             thread.complete(Thread.currentThread().getName());
             loss.complete(failure);
         });
         Awaitility.await().until(() -> work.getNumberOfDependents() > 0);
-        takeAway("soon");
+        takeAway(started.join());
         assertThat(thread).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("balsa-lock-lost");
         assertThat(loss.join()).isInstanceOf(LockLostException.class);
         assertThat(work).isCancelled();

@@ -3,6 +3,7 @@ package io.balsa.lock;
 import io.balsa.lock.LeasesByKey.Origin;
 import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
+import io.balsa.lock.internal.observers.WithLockAccess;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.ApplicationThreads;
@@ -16,6 +17,7 @@ import java.lang.StackWalker.StackFrame;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -48,6 +51,13 @@ public final class LeasingLock implements DistributedLock {
 
     private static final String CLOSED = "its DistributedLock was closed; let the work finish first";
     private static final String SESSION_CLOSED = "its session was closed; let the work finish first";
+    private static final String SHUTDOWN = "the application is shutting down";
+
+    static {
+        WithLockAccess.install((owners, isSpared) -> SelfWaits.open().stream()
+                .filter(locks -> locks.belongsToAny(owners))
+                .forEach(locks -> locks.stopVirtualWork(isSpared)));
+    }
 
     private final LockBackend backend;
     private final LockOptions options;
@@ -365,13 +375,16 @@ public final class LeasingLock implements DistributedLock {
     }
 
     /**
-     * A session keeps its commands in order, but a read could overtake a release that its caller has not waited for.
+     * A session keeps its commands in order, but a read could overtake a release that its caller has not waited for. So
+     * the read is repeated after such a release. The first one times out beside the release in an outage, not after it.
      */
     private <T> CompletableFuture<T> afterReleases(String key, Function<String, CompletableFuture<T>> read) {
         CompletableFuture<Void> released = leases.released(key);
         return released.isDone() || !(backend instanceof NativeBackend)
                 ? read.apply(key)
-                : released.exceptionally(_ -> null).thenCompose(_ -> read.apply(key));
+                : read.apply(key)
+                        .thenCompose(_ -> released.exceptionally(_ -> null))
+                        .thenCompose(_ -> read.apply(key));
     }
 
     @Override
@@ -460,6 +473,22 @@ public final class LeasingLock implements DistributedLock {
         List<BackendLease> ending = leases.all();
         CompletableFuture<Void> stopped = stopWork(ending, SESSION_CLOSED);
         return kind == SessionWork.Kind.LOCKED_GRACE ? interruptVirtualWork(ending) : stopped;
+    }
+
+    private boolean belongsToAny(Collection<?> owners) {
+        return owners.contains(this)
+                || (backend instanceof NativeBackend cluster && owners.contains(cluster.session()));
+    }
+
+    private void stopVirtualWork(Predicate<Thread> isSpared) {
+        List<BackendLease> ending = leases.all().stream()
+                .filter(lease -> lease.scope()
+                        .filter(scope ->
+                                scope.workers().anyMatch(isSpared.negate().and(Thread::isVirtual)))
+                        .isPresent())
+                .toList();
+        stopWork(ending, SHUTDOWN);
+        interruptVirtualWork(ending);
     }
 
     /** Why no work may begin under these locks any more, if that is so. */

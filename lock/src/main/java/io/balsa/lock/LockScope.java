@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The locks of one piece of work, renewed until the scope is closed. Applications call {@link DistributedLock#withLock}. This class is for
@@ -281,6 +282,13 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     /** Notes that work begins. A call that reenters one of the keys waits for its end. */
     void beginWork(WorkEnd end) {
         leases.forEach(lease -> lease.lastWork.set(end));
+    }
+
+    /** The threads that run the work of a blocking {@code withLock} under these locks now. */
+    Stream<Thread> workers() {
+        return leases.stream()
+                .map(lease -> lease.lastWork.get())
+                .flatMap(end -> end == null ? Stream.empty() : Stream.ofNullable(end.worker()));
     }
 
     /** Whether a lease has only a part of a semaphore. A transaction that collected those could wait for itself. */

@@ -72,7 +72,12 @@ final class ScopedCalls {
         <T, E extends Exception> T run(LockedWork<T, E> work) throws E {
             scope.beginWork(end);
             hasStarted = true;
-            return runChecked(work, scope);
+            end.setWorker(Thread.currentThread());
+            try {
+                return runChecked(work, scope);
+            } finally {
+                end.setWorker(null);
+            }
         }
 
         <T> T follow(T value) {

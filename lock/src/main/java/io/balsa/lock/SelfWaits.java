@@ -64,7 +64,7 @@ final class SelfWaits {
         OPEN.remove(locks);
     }
 
-    private static synchronized List<LeasingLock> open() {
+    static synchronized List<LeasingLock> open() {
         return List.copyOf(OPEN);
     }
 

@@ -13,8 +13,19 @@ final class WorkEnd {
     /** Whether {@link #isReached} has found the returned future complete, and the locks valid. */
     private volatile boolean wasHeld;
 
+    /** The thread that runs the work, or null if that has not begun or has returned. */
+    private volatile Thread worker;
+
     WorkEnd(LockScope scope) {
         this.scope = scope;
+    }
+
+    Thread worker() {
+        return worker;
+    }
+
+    void setWorker(Thread thread) {
+        worker = thread;
     }
 
     /** Completes when the work no longer needs its locks. */

@@ -36,6 +36,9 @@ final class FakeSession implements Session, Locks {
     final List<LockId> released = new ArrayList<>();
     final List<LockId> releasedInBackground = new ArrayList<>();
     final List<CompletableFuture<Boolean>> releases = new ArrayList<>();
+    /** The responses to the next reads of a lock. Without one, the lock is free. */
+    final List<CompletableFuture<LockInfo>> reads = new ArrayList<>();
+
     private final LeaseTimer timer;
     private final List<SessionListener> listeners = new ArrayList<>();
     private SessionState state = SessionState.CONNECTED;
@@ -180,7 +183,7 @@ final class FakeSession implements Session, Locks {
 
     @Override
     public CompletableFuture<LockInfo> showAsync(String name) {
-        return CompletableFuture.completedFuture(show(name));
+        return reads.isEmpty() ? CompletableFuture.completedFuture(show(name)) : reads.removeFirst();
     }
 
     @Override

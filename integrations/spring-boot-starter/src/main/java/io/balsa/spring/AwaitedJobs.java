@@ -1,18 +1,22 @@
 package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.internal.observers.WithLockAccess;
 import io.balsa.raft.internal.base.logging.Log;
 import io.balsa.raft.internal.client.Durations;
 import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.internal.held.LockedCalls;
+import io.balsa.statemachine.session.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.DirectFieldAccessor;
@@ -83,16 +87,28 @@ final class AwaitedJobs implements SmartLifecycle, ApplicationListener<ContextCl
                     graces.add(grace);
                     keepLocksOpenFor(name);
                 }));
+        Thread closing = Thread.currentThread();
+        Predicate<Thread> isAwaited =
+                thread -> !thread.equals(closing) && graces.stream().anyMatch(grace -> grace.covers(thread));
         if (!graces.isEmpty()) {
-            Thread closing = Thread.currentThread();
-            awaitJobs(thread -> !thread.equals(closing) && graces.stream().anyMatch(grace -> grace.covers(thread)));
+            awaitJobs(isAwaited);
         }
-        if (holders(lockingThreads()).anyMatch(Thread::isVirtual)) {
-            // The next phase stops these one after the other, so their grace periods would add up.
+        Set<Thread> holders = holders(lockingThreads()).collect(Collectors.toSet());
+        if (holders.stream().anyMatch(Thread::isVirtual)) {
+            // The next phases stop these one after the other, so their grace periods would add up.
             calls.beginStop();
             elections.beginStop();
             lockingThreads().forEach(LockingThreads::beginGrace);
+            // A withLock within other guarded work is part of that work, and must not stop before it.
+            WithLockAccess.stopVirtualWork(
+                    ownersOfLocks(), isAwaited.or(holders::contains).or(closing::equals));
         }
+    }
+
+    private List<Object> ownersOfLocks() {
+        List<Object> owners = new ArrayList<>(singletons(DistributedLock.class).values());
+        owners.addAll(singletons(Session.class).values());
+        return owners;
     }
 
     private List<LockingThreads> lockingThreads() {

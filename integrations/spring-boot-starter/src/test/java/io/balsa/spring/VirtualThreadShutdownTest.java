@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.HeldLocks;
 import io.balsa.lock.LockLease;
+import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.spring.integration.BalsaIntegrationAutoConfiguration;
 import io.balsa.spring.integration.BalsaLockRegistry;
@@ -13,10 +15,13 @@ import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.internal.held.Term;
 import io.balsa.spring.shedlock.BalsaShedLockAutoConfiguration;
 import io.balsa.statemachine.session.LockId;
+import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -243,6 +248,71 @@ class VirtualThreadShutdownTest extends OneNodeTest {
             closing.join();
         });
         assertThat(outcome).isCompletedWithValue("finished under its lock");
+    }
+
+    /** Starts work that lasts until the job has an outcome. */
+    private HeldLocks startWithLock(DistributedLock locks, String key, Executor caller) {
+        CompletableFuture<HeldLocks> begun = new CompletableFuture<>();
+        Runnable call = () -> locks.withLock(key, HOUR, held -> {
+            begun.complete(held);
+            return outcome.join();
+        });
+        var _ = CompletableFuture.runAsync(call, caller);
+        return begun.join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "leader", "shedlock", "registry"})
+    void theGracePeriodOfWithLockBeginsWithThatOfOtherWork(String guard) {
+        application().run(context -> {
+            DistributedLock locks = context.getBean(DistributedLock.class);
+            DistributedLock ofSession = NativeLock.on(context.getBean(Session.class));
+            Executor virtual = Thread::startVirtualThread;
+            startJob(context, guard);
+            List<HeldLocks> stopped =
+                    List.of(startWithLock(locks, "bean", virtual), startWithLock(ofSession, "session", virtual));
+            List<HeldLocks> spared = List.of(
+                    startWithLock(locks, "platform", Thread.ofPlatform()::start),
+                    startWithLock(NativeLock.on(observer), "foreign", virtual),
+                    startWithLock(locks, "nested", work -> startVirtual(() -> run(context, "leader", work))));
+
+            Thread closing = Thread.ofPlatform().start(context::close);
+            await().until(() -> Stream.of(closing.getStackTrace())
+                            .noneMatch(frame -> frame.getClassName().endsWith("AwaitedJobs"))
+                    && stopped.stream().noneMatch(HeldLocks::isValid));
+            try {
+                assertThat(spared).allMatch(HeldLocks::isValid);
+                assertThat(observer.locks().show("bean").isHeld()).isTrue();
+                assertThat(locks.withLock("destroy method", HOUR, HeldLocks::isValid))
+                        .isTrue();
+            } finally {
+                finish.countDown();
+                closing.join();
+            }
+        });
+        assertThat(outcome).isCompletedWithValue("finished under its lock");
+        await().until(() -> observer.locks().list("").isEmpty());
+    }
+
+    @Tag("full")
+    @Test
+    void withLockIsInterruptedWhileTheShutdownStillWaitsForOtherWork() {
+        application().run(context -> {
+            DistributedLock locks = context.getBean(DistributedLock.class);
+            CompletableFuture<Void> begun = new CompletableFuture<>();
+            CompletableFuture<Boolean> wasHeld = new CompletableFuture<>();
+            startJob(context, "withLock");
+            startVirtual(() -> run(context, "registry", () -> {
+                begun.complete(null);
+                outcome.join();
+                // This would fail if the locks were closed already.
+                wasHeld.complete(locks.isLockedAsync(keyOf("registry")).join());
+            }));
+            begun.join();
+            context.close();
+            assertThat(wasHeld).isCompletedWithValue(true);
+        });
+        assertThat(outcome).isCompletedWithValue("interrupted under its lock");
     }
 
     @Test

@@ -63,7 +63,7 @@ public interface DistributedLock extends AutoCloseable {
      *
      * <p>If this object or its session is closed meanwhile, the work is notified as if the lock were lost, and has one
      * second to stop. A virtual thread is interrupted only after 10 s, and its second counts from then. With the
-     * starter, a transaction that the work begins after that notification may commit until the lock is released.
+     * starter, its transactions are rolled back from then on, except within {@code CurrentLock.savePosition}.
      *
      * @param wait the longest time to wait; zero does not wait
      * @return the result of the work

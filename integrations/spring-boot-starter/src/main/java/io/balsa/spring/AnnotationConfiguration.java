@@ -9,7 +9,9 @@ import io.balsa.spring.internal.advice.WorkerAdvice;
 import io.balsa.spring.internal.held.CommitChecks;
 import io.balsa.spring.internal.held.Elections;
 import io.balsa.spring.internal.held.LockedCalls;
+import io.balsa.spring.internal.jpa.CommitFlush;
 import io.balsa.statemachine.session.Session;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -24,6 +26,7 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.util.ClassUtils;
 
 /** Gives {@link BalsaLock} and {@link LeaderOnly} their effect. */
 @Configuration(proxyBeanMethods = false)
@@ -56,7 +59,10 @@ class AnnotationConfiguration {
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static CommitChecks balsaCommitChecks() {
-            return new CommitChecks();
+            boolean hasJpa = Stream.of(
+                            "jakarta.persistence.EntityManager", "org.springframework.orm.jpa.EntityManagerHolder")
+                    .allMatch(type -> ClassUtils.isPresent(type, Transactions.class.getClassLoader()));
+            return new CommitChecks(hasJpa ? CommitFlush::run : (_, _) -> {});
         }
     }
 

@@ -1,11 +1,15 @@
 package io.balsa.spring;
 
+import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
+import io.balsa.lock.LockLostException;
 import io.balsa.spring.internal.held.Held;
 import io.balsa.spring.internal.held.HeldByThread;
+import io.balsa.spring.internal.held.PositionSaves;
 import java.util.List;
+import java.util.Objects;
 
-/** The lock under which the calling thread runs, because of {@link BalsaLock} or {@link LeaderOnly}. */
+/** The lock or leadership under which the calling thread runs. */
 public final class CurrentLock {
     private CurrentLock() {}
 
@@ -34,5 +38,28 @@ public final class CurrentLock {
      */
     public static LockLease lease(String key) {
         return HeldByThread.leaseAmong(HeldByThread.all(), key);
+    }
+
+    /**
+     * Runs an action that saves how far the calling thread's work has come, and lets its transactions commit even after
+     * a close has told that work to stop. Any other transaction is rolled back then, since its result may be
+     * incomplete. Call it within {@link DistributedLock#withLock}, or a method with {@link BalsaLock} or
+     * {@link LeaderOnly}. Without a lock, it just runs the action.
+     *
+     * <pre>{@code
+     * while (held.isValid()) {
+     *     importNextRecord();
+     * }
+     * CurrentLock.savePosition(() -> positions.save(position));
+     * }</pre>
+     *
+     * <p>The action must begin and commit its own transaction, on this thread. If it joins an enclosing one, it is
+     * rolled back with that. So call this method between transactions, and save only progress that is committed.
+     *
+     * @throws LockLostException from the action's commit, which is rolled back, if the lock is lost, its maximum hold
+     *     time has passed, or the close has stopped waiting for the work
+     */
+    public static void savePosition(Runnable action) {
+        PositionSaves.run(Objects.requireNonNull(action, "action"));
     }
 }

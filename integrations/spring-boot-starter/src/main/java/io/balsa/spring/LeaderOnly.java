@@ -20,8 +20,9 @@ import java.lang.annotation.Target;
  *       off, another instance is elected.
  *   <li>When the leadership ends while a method runs, its thread is interrupted. The next leader begins after the method has ended,
  *       unless this process lost contact with the cluster. {@link CurrentLock#lease} has the fencing token for what the method writes to.
- *   <li>A transaction that is not committed when the leadership ends is rolled back. If the method reaches its commit, the caller gets a
- *       {@link io.balsa.lock.LockLostException}.
+ *   <li>A transaction that is not committed when the leadership ends is rolled back. If Balsa rejects its commit, the
+ *       caller gets a {@link io.balsa.lock.LockLostException}. At a shutdown, the method can still
+ *       {@linkplain CurrentLock#savePosition save its position}.
  *   <li>A call from work of the leader, when the leadership is over, throws a {@link io.balsa.lock.LockLostException}, so that this work
  *       ends, too.
  *   <li>{@link LeadershipGainedEvent} and {@link LeadershipLostEvent} tell of each change.

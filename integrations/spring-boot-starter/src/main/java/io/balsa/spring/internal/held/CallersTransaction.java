@@ -123,15 +123,14 @@ public final class CallersTransaction implements TransactionSynchronization {
                 .orElse(null);
     }
 
-    /** Rolls the calling thread's transaction back if a lock that it keeps is lost. */
-    static void checkKept() {
-        if (isActive()) {
-            for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
-                if (each instanceof CallersTransaction keeper) {
-                    keeper.beforeCommit(false);
-                }
-            }
-        }
+    /** The locks that the calling thread's transaction keeps. */
+    static Stream<Held> keptLocks() {
+        return !isActive()
+                ? Stream.empty()
+                : TransactionSynchronizationManager.getSynchronizations().stream()
+                        .flatMap(each ->
+                                each instanceof CallersTransaction keeper ? keeper.kept.stream() : Stream.empty())
+                        .map(Kept::held);
     }
 
     /** {@link CommitChecks} repeats this after all listeners, but only for a transaction manager that is a bean. */

@@ -8,14 +8,13 @@ import io.balsa.statemachine.session.Registration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
@@ -35,34 +34,23 @@ public final class CommitChecks implements BeanPostProcessor, EnclosingTransacti
     /** The locks of the {@code withLock} calls whose work a thread runs. Nested calls don't reenter them. */
     private static final ThreadLocal<Deque<Held>> WORKING = new ThreadLocal<>();
 
-    /**
-     * The transactions that work has begun after a close told it to stop, such as one that saves its position. They may
-     * commit while the locks are still held. One that was open at the close may be incomplete, so it is rolled back.
-     */
-    private static final Set<TransactionExecution> BEGUN_AFTER_CLOSE =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
-    private static final TransactionExecutionListener CHECK = new TransactionExecutionListener() {
-        @Override
-        public void beforeBegin(TransactionExecution transaction) {
-            if (locksOfThread().anyMatch(held -> !held.isValid() && held.isStillHeld())) {
-                BEGUN_AFTER_CLOSE.add(transaction);
-            }
-        }
-
+    private record Check(Consumer<TransactionExecution> flush) implements TransactionExecutionListener {
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            // Before the check, so that no interrupt falls between the two. Releasing a savepoint commits nothing.
-            if (transaction.isNewTransaction()
-                    && WorkInterrupter.deferDuring(transaction)
-                    && TransactionSynchronizationManager.isSynchronizationActive()) {
-                TransactionSynchronizationManager.registerSynchronization(new ResumeInterrupts(transaction));
+            // Releasing a savepoint commits nothing.
+            if (transaction.isNewTransaction()) {
+                if (isUnderLock()) {
+                    // A flush may wait for a row until the lock is lost, so the last check has to follow it.
+                    checkLocks();
+                    flush.accept(transaction);
+                }
+                // Before the last check, so that no interrupt falls between the two.
+                if (WorkInterrupter.deferDuring(transaction)
+                        && TransactionSynchronizationManager.isSynchronizationActive()) {
+                    TransactionSynchronizationManager.registerSynchronization(new ResumeInterrupts(transaction));
+                }
             }
-            locksOfThread()
-                    .filter(Held::isLost)
-                    .filter(held -> !BEGUN_AFTER_CLOSE.contains(transaction) || !held.isStillHeld())
-                    .forEach(RejectedCommit::throwIfLost);
-            CallersTransaction.checkKept();
+            checkLocks();
         }
 
         @Override
@@ -74,9 +62,9 @@ public final class CommitChecks implements BeanPostProcessor, EnclosingTransacti
         public void afterRollback(TransactionExecution transaction, Throwable failure) {
             WorkInterrupter.resumeAfter(transaction);
         }
-    };
+    }
 
-    /** A manager calls {@link #CHECK} only after the {@code AFTER_COMMIT} listeners, which are ordinary work again. */
+    /** A manager calls {@link Check} only after the {@code AFTER_COMMIT} listeners, which are ordinary work again. */
     private record ResumeInterrupts(TransactionExecution transaction)
             implements TransactionSynchronization, PriorityOrdered {
         @Override
@@ -98,20 +86,38 @@ public final class CommitChecks implements BeanPostProcessor, EnclosingTransacti
     /** Never stopped, since a call may belong to another application context. Closing its locks stops the work. */
     private final LockedCalls calls = new LockedCalls(List.of());
 
-    private final Registration installation = EnclosingTransactions.install(this);
+    private final BiConsumer<PlatformTransactionManager, TransactionExecution> flush;
+    private final Registration installation;
 
-    private static Stream<Held> locksOfThread() {
+    /** @param flush writes the pending changes that the commit of a transaction would write first */
+    public CommitChecks(BiConsumer<PlatformTransactionManager, TransactionExecution> flush) {
+        this.flush = flush;
+        this.installation = EnclosingTransactions.install(this);
+    }
+
+    static Stream<Held> locksOfThread() {
         return Stream.concat(
                 HeldByThread.all().stream(), Stream.ofNullable(WORKING.get()).flatMap(Deque::stream));
+    }
+
+    private static boolean isUnderLock() {
+        return Stream.concat(locksOfThread(), CallersTransaction.keptLocks())
+                .findAny()
+                .isPresent();
+    }
+
+    private static void checkLocks() {
+        Stream.concat(locksOfThread(), CallersTransaction.keptLocks()).forEach(RejectedCommit::throwIfLost);
     }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         // A reactive transaction does not belong to the thread that commits it.
-        if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
+        if (bean instanceof PlatformTransactionManager platform
+                && bean instanceof ConfigurableTransactionManager manager) {
             // The application's own collection may be immutable.
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            listeners.add(CHECK);
+            listeners.add(new Check(transaction -> flush.accept(platform, transaction)));
             manager.setTransactionExecutionListeners(listeners);
         }
         return bean;

@@ -12,7 +12,7 @@ public final class RejectedCommit extends RuntimeException {
 
     /** Called before a commit. */
     public static void throwIfLost(Held held) {
-        if (held.isLost()) {
+        if (held.isLost() && !PositionSaves.mayCommitUnder(held)) {
             throw held.lostAfter(null, new RejectedCommit());
         }
     }

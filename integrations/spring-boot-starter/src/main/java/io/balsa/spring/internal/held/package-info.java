@@ -4,7 +4,7 @@
  * thread.
  *
  * <p>A {@code Permit} keeps one for asynchronous work, and {@code CallersTransaction} until a transaction ends. {@code
- * CommitChecks} rolls back a commit under a lost lock. {@code Works} interrupts and awaits the work, when a
- * leadership ends or at shutdown.
+ * CommitChecks} rolls back a commit under a lock that is lost or closed, and {@code PositionSaves} has the one
+ * exception. {@code Works} interrupts and awaits the work, when a leadership ends or at shutdown.
  */
 package io.balsa.spring.internal.held;

@@ -10,6 +10,7 @@
  *   <li>{@code OwnUpdates} tells the caller's own bulk updates from other writers, with evidence from {@code
  *       RowWriters}.
  *   <li>{@code RowState}, {@code AttributeValues} and {@code Rounding} compare values as the database stores them.
+ *   <li>{@code CommitFlush} runs the flush of a commit before the last check of its lock.
  * </ul>
  */
 package io.balsa.spring.internal.jpa;

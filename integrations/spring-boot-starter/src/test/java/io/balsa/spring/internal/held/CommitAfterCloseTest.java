@@ -19,7 +19,9 @@ import io.balsa.spring.TestApplications;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Work that a close has told to stop saves its position in a transaction. */
+/** Work that a close has told to stop commits only what it declares to be its position. */
 @OnBothKindsOfThread
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
@@ -128,8 +130,12 @@ class CommitAfterCloseTest extends OneNodeTest {
         }
     }
 
-    private void save() {
+    private void commit() {
         transaction.executeWithoutResult(_ -> {});
+    }
+
+    private void save() {
+        CurrentLock.savePosition(this::commit);
     }
 
     @ParameterizedTest
@@ -141,14 +147,19 @@ class CommitAfterCloseTest extends OneNodeTest {
         "leader, elections",
         "leader, session"
     })
-    void onlyATransactionThatBeginsAfterTheCloseCommits(String guard, String closed) {
+    void onlyATransactionThatSavesThePositionCommits(String guard, String closed) {
         inApplication(() -> {
-            CompletableFuture<Throwable> ofOpen = new CompletableFuture<>();
+            Map<String, Throwable> rejected = new HashMap<>();
             Throwable failure = catchThrowable(() -> under(guard, lease -> {
-                ofOpen.complete(catchThrowable(() -> transaction.executeWithoutResult(_ -> close(closed, lease))));
+                rejected.put("open", catchThrowable(() -> transaction.executeWithoutResult(_ -> close(closed, lease))));
+                rejected.put("later", catchThrowable(this::commit));
+                rejected.put("joined", catchThrowable(() -> transaction.executeWithoutResult(_ -> save())));
                 save();
+                rejected.put("after the save", catchThrowable(this::commit));
             }));
-            assertThat(ofOpen.getNow(null)).hasCauseInstanceOf(RejectedCommit.class);
+            assertThat(rejected)
+                    .hasSize(4)
+                    .allSatisfy((kind, thrown) -> assertThat(thrown).as(kind).hasCauseInstanceOf(RejectedCommit.class));
             assertThat(transactions.commits).containsExactly(true);
             if (!guard.equals("leader")) {
                 assertThat(failure).isInstanceOf(LockLostException.class);
@@ -156,12 +167,36 @@ class CommitAfterCloseTest extends OneNodeTest {
         });
     }
 
+    @Test
+    void aCloseDuringTheSaveDoesNotRollItBack() {
+        inApplication(() -> assertThatThrownBy(() -> under(
+                        "withLock",
+                        lease -> CurrentLock.savePosition(
+                                () -> transaction.executeWithoutResult(_ -> close("locks", lease)))))
+                .isInstanceOf(LockLostException.class)
+                .hasNoCause());
+        assertThat(transactions.commits).containsExactly(true);
+    }
+
+    @Test
+    void theSaveDoesNotCoverWorkThatItBegins() {
+        inApplication(() -> {
+            save();
+            assertThatThrownBy(() -> CurrentLock.savePosition(() -> under("withLock", lease -> {
+                        close("locks", lease);
+                        commit();
+                    })))
+                    .hasRootCauseInstanceOf(RejectedCommit.class);
+        });
+        assertThat(transactions.commits).as("the one without a lock").hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource({"withLock", "annotation"})
     void noneCommitsOnceTheReleaseHasBegun(String guard) {
         inApplication(() -> assertThatThrownBy(() -> under(guard, lease -> {
                     close("locks", lease);
-                    transaction.executeWithoutResult(_ -> lease.release());
+                    CurrentLock.savePosition(() -> transaction.executeWithoutResult(_ -> lease.release()));
                 }))
                 .hasRootCauseInstanceOf(RejectedCommit.class));
         assertThat(transactions.commits).isEmpty();

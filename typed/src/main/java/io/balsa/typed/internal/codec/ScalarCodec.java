@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.codec;
 
+import java.util.function.ToLongFunction;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.balsa.typed.internal.base.MessageStreams;
@@ -20,6 +21,8 @@ import tools.jackson.core.JsonGenerator;
  * @param <T> the type, boxed
  */
 final class ScalarCodec<T> extends Codec {
+    private static final int USUAL_HEAP_BYTES = 24;
+
     private final Class<T> type;
 
     /** Null unless the type is primitive. */
@@ -28,6 +31,10 @@ final class ScalarCodec<T> extends Codec {
     private final BiConsumer<JsonGenerator, T> writer;
     private final Function<ValueReader, T> reader;
     private final Function<RandomGenerator, T> sampler;
+    private final ToLongFunction<T> hasher;
+
+    /** Null unless the values differ in size. */
+    private final ToLongFunction<T> sizer;
 
     ScalarCodec(
             String name,
@@ -42,6 +49,9 @@ final class ScalarCodec<T> extends Codec {
         this.writer = writer;
         this.reader = reader;
         this.sampler = sampler;
+        this.hasher = ScalarMeasures.hashOf(
+                type, value -> ContentDigest.ofBytes(MessageStreams.write(to -> writer.accept(to, value))));
+        this.sizer = ScalarMeasures.heapBytesOf(type);
     }
 
     @Override
@@ -59,50 +69,19 @@ final class ScalarCodec<T> extends Codec {
         return zero == null ? super.read(in) : get(in);
     }
 
-    /** Only the instant of a {@link ZonedDateTime} counts, since a member's time zone data decides the rest. */
     @Override
     long hash(Object value, ContentDigest digest) {
-        return switch (value) {
-            case String text -> ContentDigest.ofText(text);
-            case Long number -> number;
-            case Integer number -> number;
-            case Boolean flag -> flag ? 1 : 0;
-            case Double number -> Double.doubleToLongBits(number);
-            case Float number -> Float.floatToIntBits(number);
-            case Short number -> number;
-            case Byte number -> number;
-            case Character letter -> letter;
-            case BigDecimal number ->
-                ContentDigest.mix(
-                        number.scale(),
-                        ContentDigest.ofBytes(number.unscaledValue().toByteArray()));
-            case LocalDate date -> date.toEpochDay();
-            case UUID id -> ContentDigest.mix(id.getMostSignificantBits(), id.getLeastSignificantBits());
-            case Instant time -> ContentDigest.mix(time.getEpochSecond(), time.getNano());
-            case ZonedDateTime time -> ContentDigest.mix(time.toEpochSecond(), time.getNano());
-            default -> ContentDigest.ofBytes(MessageStreams.write(to -> writer.accept(to, type.cast(value))));
-        };
+        return hasher.applyAsLong(type.cast(value));
     }
 
     @Override
     long heapBytes(Object value) {
-        if (zero != null) {
-            return 0;
-        }
-        return switch (value) {
-            case String text -> 44 + text.length();
-            case Long _, Integer _, Double _, Boolean _ -> 16;
-            case ByteString bytes -> 44 + bytes.size();
-            case BigInteger number -> 56 + number.bitLength() / Byte.SIZE;
-            case BigDecimal number -> 40 + number.unscaledValue().bitLength() / Byte.SIZE;
-            case MessageLite message -> 48 + 3L * message.getSerializedSize();
-            default -> 40;
-        };
+        return sizer != null ? sizer.applyAsLong(type.cast(value)) : zero != null ? 0 : USUAL_HEAP_BYTES;
     }
 
     @Override
     boolean mayBeLarge(Object value) {
-        return heapBytes(value) >= ContentDigest.LARGE_BYTES;
+        return sizer != null && heapBytes(value) >= ContentDigest.LARGE_BYTES;
     }
 
     @Override

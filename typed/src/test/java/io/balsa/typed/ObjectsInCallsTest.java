@@ -398,6 +398,15 @@ class ObjectsInCallsTest {
     }
 
     @Test
+    void untilTheAdoptionANewFieldHasTheConstructorsValueAsAfterARestore() {
+        TypedState<Limited.Shop> member = beforeTheAdoption(Limited.SCHEMA);
+
+        Calls.call(Old.SCHEMA, member, new Old.Enrol(new Old.Customer()));
+
+        assertThat(member.value().customers).extracting(it -> it.limit).containsExactly(500, 500);
+    }
+
+    @Test
     void oldAndNewMembersAgreeThatOnlyAValueUsesANewField() {
         for (TypedState<?> member : List.of(beforeTheAdoption(Limited.SCHEMA), beforeTheAdoption(Old.SCHEMA))) {
             assertThat(Calls.call(Limited.SCHEMA, member, Limited.enrol(0, null)))

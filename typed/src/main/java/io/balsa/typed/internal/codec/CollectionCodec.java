@@ -135,7 +135,8 @@ final class CollectionCodec extends MutableCodec {
     private CollectionKind putKind(Object value, Object initial, ValueWriter out) {
         if (!(out instanceof SnapshotWriter snapshot)) {
             if (initial == null && ofMessages.isSorted() && !JdkComparators.isNatural(value)) {
-                throw CollectionChecks.lostComparator();
+                throw new UnfitValueException("in a call or result, only a final field can keep its comparator; declare"
+                        + " it as a List, Set or Map, which keeps its order");
             }
             return CollectionKind.ofClass(value.getClass());
         }

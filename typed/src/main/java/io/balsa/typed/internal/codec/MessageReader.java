@@ -246,8 +246,12 @@ public final class MessageReader extends ValueReader {
         object.unfoldedValues = 1 + (budget == null ? 0 : budget.unfoldedValues() - valuesBefore);
     }
 
-    /** What a message omits must not depend on the constructor of the build that reads it. */
+    /** What a message omits of the schema must not depend on the constructor of the build that reads it. */
     private void setUnlisted(StoredMember field, Object owner) {
+        if (schema.test(SchemaLine.FORMAT_2) && !schema.test(field.line())) {
+            // As after a restore, it keeps the constructor's value until an adoption resets it.
+            return;
+        }
         byte[] recorded = defaults == null ? null : defaults.get(field.line().text());
         if (recorded != null) {
             MessageStreams.read(recorded, bytes -> {

@@ -1,17 +1,9 @@
 package io.balsa.typed.internal.codec;
 
-import java.util.function.ToLongFunction;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.balsa.typed.internal.base.MessageStreams;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZonedDateTime;
-import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import tools.jackson.core.JsonGenerator;
 

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * }
  *
  * <p>The state's fields may hold primitives, strings, enums, records, sealed types, {@code Optional}, arrays, the JDK's
- * usual collections, the values of {@code java.time}, Protobuf messages, and final classes that have a constructor
+ * usual collections, the values of {@code java.time}, Protobuf messages, and classes that have a constructor
  * without parameters. A snapshot has all fields that are neither static nor transient.
  *
  * <p>A later build may add fields, commands, record components and constants. The group adopts them once all members
@@ -55,8 +55,8 @@ public final class Schema<S> {
      *
      * @param newState returns a new state at each call, such as {@code Accounts::new}
      * @param calls records that implement {@link Command} or {@link Query}, or sealed interfaces of such records
-     * @throws IllegalArgumentException if a type would not come back from a snapshot exactly; the message names the
-     *     field
+     * @throws IllegalArgumentException if a type would not come back from a snapshot exactly; the message names each
+     *     such field
      */
     public static <S> Schema<S> of(Supplier<S> newState, Class<?>... calls) {
         Objects.requireNonNull(newState, "newState");

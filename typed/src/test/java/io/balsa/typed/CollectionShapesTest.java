@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Views, comparators and keys: each collection comes back exactly, or its snapshot fails with its name. */
-@SuppressWarnings("UnusedVariable") // Only snapshots read some fields.
+@SuppressWarnings({"UnusedVariable", "JdkObsolete"}) // Only snapshots read some fields, of any class.
 class CollectionShapesTest {
     private static final List<String> NAMES = List.of("bob", "Eve", "ann");
 

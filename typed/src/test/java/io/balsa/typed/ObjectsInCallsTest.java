@@ -23,6 +23,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -250,6 +252,21 @@ class ObjectsInCallsTest {
         validate(schema, order(50_000, BigDecimal.TEN));
 
         assertThatThrownBy(() -> validate(schema, order(300_000, null))).hasMessageContaining("too many objects");
+    }
+
+    record Price(ConcurrentMap<BigDecimal, Long> counts) implements Command<Till, Void> {
+        @Override
+        public Void apply(Till till) {
+            return null;
+        }
+    }
+
+    @Test
+    void aCommandWhoseKeysWouldMergeOnArrivalIsRefused() {
+        Price price = new Price(new ConcurrentHashMap<>(Map.of(new BigDecimal("1"), 1L, new BigDecimal("1.00"), 2L)));
+
+        assertThatThrownBy(() -> validate(Schema.of(Till::new, Price.class), price))
+                .hasMessageContaining("Price.counts: it would keep only 1 of its 2 entries");
     }
 
     @ParameterizedTest

@@ -135,11 +135,11 @@ class OrderChangesTest {
                 Arguments.of("Desk.waiting", waiting(LinkedHashMap::new), waiting(TreeMap::new)),
                 Arguments.of("Desk.waiting", waiting(TreeMap::new), waiting(HashMap::new)),
                 Arguments.of("Desk.sums", sums(HashMap::new), sums(TreeMap::new)),
-                Arguments.of("Desk.jobs", waiting(HashMap::new), jobs(Comparator.comparing(Job::id))),
+                Arguments.of("Desk.jobs", waiting(HashMap::new), jobs(Comparator.comparingLong(Job::id))),
                 Arguments.of(
                         "Desk.jobs",
                         (Supplier<Object>) () -> new First(new HashMap<>(), new LinkedList<>(), null),
-                        jobs(Comparator.comparing(Job::id))));
+                        jobs(Comparator.comparingLong(Job::id))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -161,8 +161,8 @@ class OrderChangesTest {
                 Arguments.of("in a linked one", waiting(LinkedHashMap::new), reorderedWaiting(LinkedHashMap::new)),
                 Arguments.of(
                         "in keys that are sorted by something else",
-                        jobs(Comparator.comparing(Job::id)),
-                        reorderedJobs(Comparator.comparing(Job::id))),
+                        jobs(Comparator.comparingLong(Job::id)),
+                        reorderedJobs(Comparator.comparingLong(Job::id))),
                 Arguments.of(
                         "sorted by name",
                         jobs(Comparator.comparing(job -> job.lane().name())),

@@ -166,7 +166,7 @@ final class SampleStates {
 
         @Override
         public void fill() {
-            m.computeIfAbsent("k", _ -> new TreeSet<>(Comparator.comparing(Math::abs)))
+            m.computeIfAbsent("k", _ -> new TreeSet<>(Comparator.<Long>comparingLong(Math::abs)))
                     .addAll(List.of(1L, 2L));
         }
 

@@ -18,7 +18,7 @@ final class BitSetCodec extends MutableCodec {
 
     @Override
     long heapBytes(Object value) {
-        return 48 + ((BitSet) value).length() / Byte.SIZE;
+        return 48L + ((BitSet) value).length() / Byte.SIZE;
     }
 
     @Override

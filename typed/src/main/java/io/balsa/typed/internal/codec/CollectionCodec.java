@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonToken;
 
@@ -179,7 +180,7 @@ final class CollectionCodec extends MutableCodec {
                 .map(item -> new SortedItem<>(out.sortKeyOf(keyOf.apply(item), keys), item))
                 .sorted(Comparator.comparingLong(SortedItem::key))
                 .map(SortedItem::item)
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     @Override
@@ -231,9 +232,12 @@ final class CollectionCodec extends MutableCodec {
         long usesBefore = in.unfinishedUses();
         boolean isKeyed = CollectionChecks.isKeyed(target);
         Items items = readItems(in, isKeyed);
-        // A client's call may repeat a key.
-        Refill refill =
-                new Refill(target, items, holder, () -> in instanceof SnapshotReader ? minSizeOf(items, in.schema) : 0);
+        // Keys that merge are refused before the log. A replay or a result of another build must be readable.
+        Refill refill = new Refill(
+                target,
+                items,
+                holder,
+                () -> in instanceof SnapshotReader || in.isUntrusted() ? minSizeOf(items, in.schema) : 0);
         boolean readsOwner = CollectionKind.ofClass(target.getClass()) == null || JdkComparators.isOwn(target);
         if (readsOwner || (isKeyed && in.unfinishedUses() != usesBefore && keys.mayHold(Content.MUTABLE_OBJECTS))) {
             in.fillProvisionally(refill, readsOwner);

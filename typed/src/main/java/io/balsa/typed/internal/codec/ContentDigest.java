@@ -76,7 +76,11 @@ public final class ContentDigest {
         this.schema = schema;
     }
 
-    /** @param onProgress runs now and then, and may throw to end the work */
+    /**
+     * Hashes a state.
+     *
+     * @param onProgress runs now and then, and may throw to end the work
+     */
     public static StateDigest ofState(
             Object state, ClassCodec codec, Predicate<SchemaLine> schema, Runnable onProgress) {
         ContentDigest digest = new ContentDigest(schema);
@@ -176,7 +180,7 @@ public final class ContentDigest {
         return object.hash;
     }
 
-    private long ofTree(Object value, Codec codec, Map<Object, LargeHash> large) {
+    private long ofTree(Object value, Codec codec, IdentityHashMap<Object, LargeHash> large) {
         LargeHash known = large.isEmpty() ? null : large.get(value);
         if (known != null && (known.round() == ANY_ROUND || known.round() == round)) {
             linkedUses += known.round() == ANY_ROUND ? 0 : 1;

@@ -70,7 +70,7 @@ public final class Conversion {
     private final Map<ClassCodec, ChangedFields> changedFields = new HashMap<>();
 
     /** How many entries a collection must keep, where the survey has found that some of its keys may merge. */
-    private final Map<Object, Integer> minSizes = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> minSizes = new IdentityHashMap<>();
 
     private final UndoLog undo = new UndoLog();
     private final List<Refill> refills = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class Conversion {
     private Set<Object> visited;
 
     /** The immutable values of the current walk that must stay one object, with what they have become. */
-    private Map<Object, Converted> converted;
+    private IdentityHashMap<Object, Converted> converted;
 
     /** The path of the innermost member whose value is being converted. */
     private String member;

@@ -2,7 +2,6 @@ package io.balsa.typed.internal.codec;
 
 import io.balsa.typed.internal.base.UnfitValueException;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -35,7 +34,7 @@ public final class MessageWriter extends ValueWriter {
     private final Kind kind;
 
     /** The objects of classes so far; null until there is one. */
-    private Map<Object, Written> objects;
+    private IdentityHashMap<Object, Written> objects;
 
     private int maps;
 

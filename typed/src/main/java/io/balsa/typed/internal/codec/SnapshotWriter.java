@@ -39,7 +39,7 @@ public final class SnapshotWriter extends ValueWriter {
      */
     record FinalField(int ownerId, StoredMember member, Object initial) {}
 
-    /** @param heapBytes an estimate for the restored state */
+    /** The digest of a written state, and an estimate of the heap that a restored copy takes. */
     public record Written(StateDigest digest, long heapBytes) {}
 
     final boolean hasFormat2;
@@ -51,12 +51,12 @@ public final class SnapshotWriter extends ValueWriter {
     private final ContentDigest sharing;
 
     /** The mutable objects so far. */
-    private final Map<Object, Integer> ids = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> ids = new IdentityHashMap<>();
 
-    private final Map<Object, Integer> sharedNumbers = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> sharedNumbers = new IdentityHashMap<>();
 
     /** By their objects, until those are written. */
-    private final Map<Object, FinalField> awaited = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, FinalField> awaited = new IdentityHashMap<>();
 
     private final Map<MemberList, MemberList.Layout> layouts = new HashMap<>();
     private final Queue<Runnable> deferred = new ArrayDeque<>();

@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * The wrappers of {@code Collections.unmodifiableList} and its like. A snapshot has the collection within one like any
  * other, so the wrapper stays a view of it if the state holds that too.
  */
+@SuppressWarnings("JdkObsolete") // A list without random access has a wrapper of its own.
 public enum ReadOnlyView {
     COLLECTION(new TreeSet<>()),
     SEQUENCED_COLLECTION(new TreeSet<>()),

@@ -73,6 +73,7 @@ final class ConstantFields {
     }
 
     /** A constant with a body has a class of its own. */
+    @SuppressWarnings("GetClassOnEnum")
     private static Stream<Slot> slotsOf(Enum<?> constant) {
         return Stream.<Class<?>>iterate(constant.getClass(), type -> type != Enum.class, Class::getSuperclass)
                 .flatMap(type -> Arrays.stream(type.getDeclaredFields()))

@@ -34,6 +34,7 @@ class SharedValuesSimulationTest {
     enum Plan {
         FREE,
         PAID {
+            @SuppressWarnings("UnusedVariable") // Only the simulation reads it.
             private int upgrades;
 
             @Override

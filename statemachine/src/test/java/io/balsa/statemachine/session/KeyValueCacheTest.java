@@ -118,7 +118,8 @@ class KeyValueCacheTest {
                 if (isBroken.get()) {
                     throw new IllegalStateException("a broken listener");
                 }
-                accepted.add(state);
+                // The names arrive together, unless the listener recovers in the middle of a round of retries.
+                accepted.addAll(state instanceof Set<?> names ? names : Set.of(state));
             };
             payments.onChange(listener);
             cache.onChange(listener);
@@ -134,7 +135,7 @@ class KeyValueCacheTest {
             isBroken.set(false);
 
             Awaitility.await().until(() -> accepted.size() >= 3);
-            assertThat(accepted).containsExactlyInAnyOrder("off", Set.of("payments"), Set.of("other"));
+            assertThat(accepted).containsExactlyInAnyOrder("off", "payments", "other");
             assertThat(healthy).containsExactly("slow", Set.of("payments"), "off", Set.of("payments"), Set.of("other"));
         }
     }

@@ -69,10 +69,15 @@ final class ChannelAllocator extends AbstractByteBufAllocator {
 
     @Override
     protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
-        ByteBuf pooled = initialCapacity > MAX_SMALL_BYTES && initialCapacity <= chunkBytes
+        ByteBuf pooled = initialCapacity > MAX_SMALL_BYTES && initialCapacity <= maxPooledBytes()
                 ? tryPool(initialCapacity, maxCapacity)
                 : null;
         return pooled != null ? pooled : general.directBuffer(initialCapacity, maxCapacity);
+    }
+
+    /** The largest size class that fits into the first chunk, beside the page that {@link #newPool} leaves in it. */
+    private int maxPooledBytes() {
+        return chunkBytes - chunkBytes / 8;
     }
 
     /** Returns null if a further chunk would exceed the share. Buffers that are held for long may pin all chunks. */
@@ -86,11 +91,19 @@ final class ChannelAllocator extends AbstractByteBufAllocator {
         return pool.directBuffer(initialCapacity, maxCapacity);
     }
 
-    /** One arena without caches per thread, which would keep memory, and would need finalizers. */
+    /**
+     * One arena without caches per thread, which would keep memory, and would need finalizers.
+     *
+     * <p>Netty frees a chunk that has been a quarter full as soon as it is empty, so a lone buffer of that size would
+     * allocate and free a chunk each time. But Netty never frees the last page for a size of small buffers. One such
+     * page keeps the first chunk.
+     */
     @SuppressWarnings("deprecation") // Early releases of Netty 4.1 lack the constructor that replaces this one.
     private PooledByteBufAllocator newPool() {
         int order = Integer.numberOfTrailingZeros(chunkBytes / PAGE_BYTES);
-        return new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, order, 0, 0, 0, false);
+        PooledByteBufAllocator created = new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, order, 0, 0, 0, false);
+        created.directBuffer(1).release();
+        return created;
     }
 
     /** The direct memory of the pool's chunks. */

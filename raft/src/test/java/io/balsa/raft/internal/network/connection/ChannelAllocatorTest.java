@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ChannelAllocatorTest {
@@ -50,6 +51,38 @@ class ChannelAllocatorTest {
         assertThat(allocator.pooledBytes()).isEqualTo(chunk);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2048, 1000000",
+        "2048, 1048576",
+        "2048, 1048600",
+        "2048, 2097152",
+        "2048, 3670016",
+        "16, 131072",
+        "16, 458752"
+    })
+    void aLoneBufferReusesTheChunk(long megabytes, int bytes) {
+        ChannelAllocator allocator = new ChannelAllocator(general, megabytes << 20);
+        long chunk = Math.min(4 << 20, (megabytes << 20) / 32);
+        for (int i = 0; i < 3; i++) {
+            assertThat(isPooled(allocator.ioBuffer(bytes))).isTrue();
+            assertThat(allocator.pooledBytes()).isEqualTo(chunk);
+            release();
+            assertThat(allocator.pooledBytes()).isEqualTo(chunk);
+        }
+    }
+
+    @Test
+    void aBurstLeavesOneChunk() {
+        ChannelAllocator allocator = new ChannelAllocator(general, 2_048L << 20);
+        for (int i = 0; i < 10; i++) {
+            assertThat(isPooled(allocator.ioBuffer(2 << 20))).isTrue();
+        }
+        release();
+
+        assertThat(allocator.pooledBytes()).isEqualTo(4 << 20);
+    }
+
     @Test
     void theBuffersOfAnIdleConnectionAndThoseOnTheHeapTakeNoChunk() {
         ChannelAllocator allocator = new ChannelAllocator(general, 512L << 20);
@@ -58,8 +91,8 @@ class ChannelAllocatorTest {
         assertThat(isPooled(allocator.ioBuffer(ChannelAllocator.MAX_SMALL_BYTES)))
                 .isFalse();
         assertThat(isPooled(allocator.heapBuffer(LARGE_BYTES))).isFalse();
-        assertThat(isPooled(allocator.ioBuffer(5 << 20)))
-                .as("larger than a chunk")
+        assertThat(isPooled(allocator.ioBuffer(4 << 20)))
+                .as("would need a chunk of its own")
                 .isFalse();
         assertThat(allocator.pooledBytes()).isZero();
     }

@@ -53,7 +53,10 @@ import java.util.stream.Collectors;
  * The maps and services with the strategy {@code ap} that a node keeps for clients in other processes, which use
  * {@link CapClient}. Every node of the cluster must have one, with the same options. Thread-safe.
  */
-public final class ServedData implements AutoCloseable {
+public final class ServedData implements FallibleTask, AutoCloseable {
+    /** Among the services of its node. */
+    private static final String NAME = FallibleTask.PREFIX + "served maps";
+
     private static final String TOPIC = "cap-data";
     /** One map of the nodes holds the entries of all maps of clients, so that a map exists on all nodes as soon as a client writes to it. */
     private static final String MAP = "balsa.maps";
@@ -118,9 +121,34 @@ public final class ServedData implements AutoCloseable {
                 new ClusterMembers(node),
                 options,
                 CoordinationNodeAccess.running(node).memory());
-        node.services().register(FallibleTask.PREFIX + "served maps", (FallibleTask)
-                () -> data.node().failure().or(data::isolation));
+        node.services().register(NAME, data);
         return Optional.of(data);
+    }
+
+    /** What {@link #open} has returned for a node. */
+    public static Optional<ServedData> of(CoordinationNode node) {
+        return node.services().get(NAME, ServedData.class);
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return node().failure().or(this::isolation);
+    }
+
+    /**
+     * The instances that this node knows, in any order. The caller checks the permission.
+     *
+     * @throws NotAppliedException if this node serves no requests, for example because it was removed
+     */
+    public List<ServiceInstance> instances(ServiceSelection selection) {
+        requireServing();
+        return registry.list(selection);
+    }
+
+    private void requireServing() {
+        driver.refusal().ifPresent(reason -> {
+            throw new NotAppliedException(reason);
+        });
     }
 
     private Optional<String> isolation() {
@@ -170,9 +198,7 @@ public final class ServedData implements AutoCloseable {
     CompletableFuture<CapAnswer> serve(CapRequest request) {
         CompletableFuture<CapAnswer> answer;
         try {
-            driver.refusal().ifPresent(reason -> {
-                throw new NotAppliedException(reason);
-            });
+            requireServing();
             answer = switch (request.getKind()) {
                 case GET, PUT, REMOVE, LIST_ENTRIES -> serveMap(request);
                 case REGISTER, RENEW, DEREGISTER, RELEASE -> serveInstance(request);

@@ -8,6 +8,7 @@ import io.balsa.server.http.Inputs;
 import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.JsonWriter;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServicePage;
@@ -35,17 +36,19 @@ final class PrometheusPage {
             NodePage.large(
                     (node, request) -> MEMORY_BYTES,
                     false,
-                    (node, client, request) -> of(client, request.parameter("name", Services.ALL))));
+                    (node, client, request) -> of(node, client, request.parameter("name", Services.ALL))));
 
     private PrometheusPage() {}
 
-    private static Page of(StateClient client, String name) {
+    private static Page of(CoordinationNode node, StateClient client, String name) {
+        MergedServices all = new MergedServices(node, name, "", false);
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         json.write('[');
         Optional<ServiceInstance> after = Optional.empty();
         do {
-            ServicePage page = client.servicePageAsync(name, after, INSTANCES_PER_PAGE, ReadConsistency.LINEARIZABLE)
+            ServicePage ofLog = client.servicePageAsync(name, after, INSTANCES_PER_PAGE, ReadConsistency.LINEARIZABLE)
                     .join();
+            ServicePage page = all.merge(ofLog, after, INSTANCES_PER_PAGE);
             for (RegisteredService service : page.services()) {
                 PrometheusTargets.groupOf(service.instance().withStatus(service.status()))
                         .ifPresent(group -> append(json, JsonWriter.write(group)));

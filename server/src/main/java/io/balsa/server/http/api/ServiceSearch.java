@@ -50,12 +50,14 @@ final class ServiceSearch {
         ReadConsistency consistency = HttpValues.consistency(request, ListConsistency.ofService(node, name));
         List<RegisteredService> found = new ArrayList<>();
         Optional<ServiceInstance> last = startOf(request.parameter("after", ""), name, prefix, id);
+        MergedServices all = new MergedServices(node, name, prefix, unhealthyOnly);
         int checked = 0;
         do {
-            ServicePage page = (unhealthyOnly
+            ServicePage ofLog = (unhealthyOnly
                             ? client.unhealthyServicePageAsync(name, last, HttpApi.MOST + 1, consistency)
                             : client.servicePageAsync(name, last, HttpApi.MOST + 1, consistency))
                     .join();
+            ServicePage page = all.merge(ofLog, last, HttpApi.MOST + 1);
             consistency = ListConsistency.after(consistency);
             page.services().stream()
                     .filter(service -> isInRange.test(service.instance()))

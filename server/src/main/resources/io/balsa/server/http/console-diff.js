@@ -1,4 +1,4 @@
-// Compares two texts line by line.
+// Compares two texts line by line, and changed lines word by word.
 /* global counted, number */
 /* exported showDiff */
 'use strict';
@@ -8,10 +8,15 @@ const MAX_EDITS = 2000;
 const MAX_STEPS = 100_000_000;
 const MAX_CHANGED_LINES = 2000;
 const CONTEXT_LINES = 3;
+const MAX_WORD_EDITS = 200;
+// A longer word, such as a digest, is compared character by character.
+const MAX_WORD_LENGTH = 40;
+// Of a long unchanged stretch within a line, so many characters stay at each end.
+const CONTEXT_CHARACTERS = 80;
 
 // The pairs of positions of a longest common subsequence, by Myers's algorithm; undefined if the lists differ too much.
-function commonPositions(before, after) {
-  const maxEdits = Math.min(MAX_EDITS, MAX_STEPS / (before.length + after.length));
+function commonPositions(before, after, wantedEdits = MAX_EDITS) {
+  const maxEdits = Math.min(wantedEdits, MAX_STEPS / (before.length + after.length));
   // reach[edits][removals] is how far into `before` a path gets with so many edits, of which so many remove a line.
   const reach = [];
   const lastEdit = (edits, removals) => {
@@ -74,6 +79,54 @@ function diffLines(before, after) {
   return {lines, isExact: common !== undefined};
 }
 
+function wordsOf(text) {
+  return (text.match(/[\p{L}\p{N}]+|./gsu) ?? []).flatMap(word => word.length > MAX_WORD_LENGTH ? [...word] : word);
+}
+
+// Two texts as a list of pieces: {text} is in both, and {removed, added} is a change. Undefined if they share no word.
+function diffWords(beforeText, afterText) {
+  const [before, after] = [beforeText, afterText].map(wordsOf);
+  // Among many lines with many changes, one mark from the first to the last would say nothing.
+  const common = commonPositions(before, after, MAX_WORD_EDITS) ?? (beforeText.includes('\n') ? [] : commonEnds(before, after));
+  if (!common.some(([i]) => /\S/.test(before[i]))) return undefined;
+  const pieces = [{text: ''}];
+  let [i, j] = [0, 0];
+  for (const [nextI, nextJ] of [...common, [before.length, after.length]]) {
+    if (i < nextI || j < nextJ) pieces.push({removed: before.slice(i, nextI).join(''), added: after.slice(j, nextJ).join('')}, {text: ''});
+    pieces.at(-1).text += before[nextI] ?? '';
+    [i, j] = [nextI + 1, nextJ + 1];
+  }
+  return pieces;
+}
+
+// Splits an unchanged text, so that the middle of each long line is a piece {omitted}. It would push the changes off the screen.
+function withGaps(text) {
+  return text.split(/([^\n]{300,})/).flatMap((part, index) => {
+    const characters = index % 2 === 1 ? [...part] : [];
+    const omitted = characters.length - 2 * CONTEXT_CHARACTERS;
+    return omitted < CONTEXT_CHARACTERS ? {text: part}
+      : [{text: characters.slice(0, CONTEXT_CHARACTERS).join('')}, {omitted}, {text: characters.slice(-CONTEXT_CHARACTERS).join('')}];
+  });
+}
+
+// Gives each run its `pieces`. A run and the one that replaces it have the same.
+function splitRuns(runs) {
+  runs.forEach((run, index) => {
+    const text = run.texts.join('\n');
+    const next = runs[index + 1];
+    if (run.sign === '-' && next?.sign === '+') {
+      run.pieces = next.pieces = diffWords(text, next.texts.join('\n'))?.flatMap(piece => 'text' in piece ? withGaps(piece.text) : piece);
+    }
+    run.pieces ??= run.sign === ' ' ? withGaps(text) : [{text}];
+  });
+}
+
+// How many gaps of a run are between two of its changes.
+function innerGaps({pieces}) {
+  const kinds = pieces.map(piece => 'omitted' in piece ? ' ' : 'added' in piece ? 'x' : '').join('');
+  return kinds.trim().match(/ +/g)?.length ?? 0;
+}
+
 function diffLine(tag, text, style = '') {
   const line = document.createElement(tag);
   line.className = style;
@@ -95,7 +148,19 @@ function runsOf(lines, end) {
   return runs;
 }
 
+function elementOf({sign, texts, pieces}) {
+  if (sign === undefined) return diffLine('span', `… unchanged lines: ${number(texts.length)}`, 'muted');
+  const run = diffLine({'-': 'del', '+': 'ins'}[sign] ?? 'span', `${sign} `);
+  for (const {text, removed, added, omitted} of pieces) {
+    const own = (text ?? (sign === '-' ? removed : added))?.replaceAll('\n', `\n${sign} `);
+    if (omitted) run.append(diffLine('span', ` … unchanged characters: ${number(omitted)} … `, 'muted'));
+    else if (own) run.append(diffLine(text === undefined ? 'mark' : 'span', own));
+  }
+  return run;
+}
+
 // Fills an element with the changed lines and their context. If they are too many, a button shows the rest.
+// Returns the number of changes: places that are separated by an unchanged line, or by a gap within a line.
 function showDiff(target, restButton, before, after) {
   const {lines, isExact} = diffLines(before.split('\n'), after.split('\n'));
   const changed = [...lines.keys()].filter(index => lines[index].sign !== ' ');
@@ -108,17 +173,19 @@ function showDiff(target, restButton, before, after) {
       omitted > 0 && `This is only the start of the changes. Not shown: ${counted(omitted, 'changed line')}.`,
     ].filter(Boolean).map(text => diffLine('strong', text));
     target.replaceChildren(...caveats);
-    for (const {sign, texts} of runsOf(lines, changed[count] ?? lines.length)) {
-      target.append(sign === undefined ? diffLine('span', `… unchanged lines: ${number(texts.length)}`, 'muted')
-        : diffLine({'-': 'del', '+': 'ins'}[sign] ?? 'span', texts.map(text => `${sign} ${text}`).join('\n')));
-    }
+    const runs = runsOf(lines, changed[count] ?? lines.length);
+    splitRuns(runs);
+    for (const run of runs) target.append(elementOf(run));
     restButton.hidden = omitted === 0;
+    return runs;
   };
-  showFirst(MAX_CHANGED_LINES);
+  const runs = showFirst(MAX_CHANGED_LINES);
   restButton.onclick = () => {
     const {scrollTop} = target;
     showFirst(changed.length);
     target.focus({preventScroll: true});
     target.scrollTop = scrollTop;
   };
+  const withinLines = runs.filter(run => run.sign === '+').reduce((sum, run) => sum + innerGaps(run), 0);
+  return changed.filter((line, index) => changed[index - 1] !== line - 1).length + withinLines;
 }

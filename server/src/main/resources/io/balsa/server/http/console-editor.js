@@ -1,7 +1,7 @@
 // The editor of a key. Each write is a compare-and-set. Save never overrides a warning: only the button within the warning does.
-/* global DELIMITER, GROUP_PREFIX, MAX_VALUE_BYTES, NO_GENERATION, SAGA_PREFIX, TIMEOUT_MILLIS, abridged, cluster, element, isSameRevision,
-   keyList, keyPanel, mayWrite, pathOf, printable, replaceInput, request, show, showButtons, showCount, showWritten */
-/* exported newKey, reviewMessages */
+/* global DELIMITER, GROUP_PREFIX, MAX_VALUE_BYTES, NO_GENERATION, SAGA_PREFIX, TIMEOUT_MILLIS, abridged, cluster, counted, element,
+   isSameRevision, keyList, keyPanel, mayWrite, pathOf, printable, replaceInput, request, show, showButtons, showCount, showWritten */
+/* exported newKey, reviewMessages, showOverwrite */
 'use strict';
 
 // A draft has:
@@ -24,7 +24,7 @@ function setDraft(key, draft) {
 }
 
 function clearMessages(key) {
-  key.subjectOfMessage = undefined;
+  key.subjectOfMessage = key.overwrite = undefined;
   showStatus('');
   showProblem('');
 }
@@ -40,6 +40,22 @@ function reviewMessages(key, present) {
   const state = present.revision === undefined ? 'it has no value now' : `revision ${present.revision} is shown below`;
   show(element('key-problem'), `The key has changed again: ${state}. Your text is still here, and is not saved.`);
   element('key-warning').hidden = false;
+}
+
+// After a conflict, the override is there only while the page shows the revision that it would replace.
+function showOverwrite(key) {
+  const {overwrite, shown, shownChanges} = key;
+  if (!overwrite) return;
+  const {cause, found, accept} = overwrite;
+  if (!shown || shown.truncated || !isSameRevision(found, shown)) {
+    setProblem(`${cause} Your text is still here. You can overwrite revision ${found.revision} once it is shown below.`);
+    return;
+  }
+  const changes = shownChanges === undefined ? '' : `, with ${counted(shownChanges, 'change')} since you began`;
+  const lifetime = shown.session ? ' The key belongs to the session of a client, and goes with it, also if you overwrite it.'
+    : shown.remainingMillis === undefined ? '' : ' The key has a TTL, and keeps it.';
+  setProblem(`${cause} Revision ${found.revision} is shown below${changes}. Your text is still here: merge the changes into it first.${lifetime}`,
+    {label: `Overwrite revision ${found.revision}`, accept});
 }
 
 function showEditor(key) {
@@ -61,7 +77,7 @@ function showStatus(text) {
 }
 
 // The override is {label, accept}: a button that accepts the problem, and saves.
-function showProblem(text, override) {
+function setProblem(text, override) {
   show(element('key-problem'), text);
   element('key-warning').hidden = text === '';
   element('key-override').hidden = !override;
@@ -70,6 +86,10 @@ function showProblem(text, override) {
     override.accept();
     save();
   };
+}
+
+function showProblem(text, override) {
+  setProblem(text, override);
   if (text) element('key-warning').scrollIntoView({block: 'nearest'});
 }
 
@@ -94,14 +114,7 @@ function looksLikeYaml(name, text) {
   return /\.ya?ml$/i.test(name) || /(^|\/)data(-[^/]+)?$/.test(name) && /^[\w.-]+:(\s|$)/m.test(text);
 }
 
-// What is left of the TTL of a revision, as a field of a request.
-function ttlOf(revision) {
-  if (revision?.remainingMillis === undefined) return {};
-  const millis = Math.max(1, revision.remainingMillis - (Date.now() - revision.readAt));
-  return {ttl: `${Math.floor(millis / 1000)}s${millis % 1000}ms`};
-}
-
-function write({draft, current}, {name, text, value}) {
+function write({draft}, {name, text, value}) {
   // The absence of a key means the same in every generation.
   const generation = draft.revision !== undefined && draft.generation;
   const send = (method, path, fields) => request(path, {
@@ -113,7 +126,7 @@ function write({draft, current}, {name, text, value}) {
   return send('PUT', `/v1/key?name=${encodeURIComponent(name)}`, {
     value,
     ...text !== draft.acceptedText && looksLikeYaml(name.trim(), text) && {checkYaml: true},
-    ...draft.revision === undefined ? {expectAbsent: true} : {expectRevision: draft.revision, ...ttlOf(current ?? draft.base)},
+    ...draft.revision === undefined ? {expectAbsent: true} : {expectRevision: draft.revision, keepLifetime: true},
   });
 }
 
@@ -188,7 +201,8 @@ function showFailure(key, sent, failure, found) {
     setDraft(key, undefined);
     showProblem(`${nothing}: the key has changed meanwhile.`);
   } else {
-    showConflict(draft, nothing, found);
+    showConflict(key, `${nothing}: the key ${found.revision !== undefined ? 'was changed meanwhile'
+      : key.isTemporary ? 'has expired or was deleted' : 'was deleted meanwhile'}.`, found);
   }
 }
 
@@ -201,27 +215,21 @@ function showOtherGeneration(key, nothing, found) {
     showProblem(cause);
     return;
   }
-  const {revision, generation} = found;
-  const accept = () => Object.assign(draft, {revision, generation, unresolved: []});
-  if (revision !== undefined) {
-    showProblem(`${cause} The key's present value is shown below. Your text is still here: merge the changes into it first.`,
-      {label: `Overwrite revision ${revision}`, accept});
-  } else {
-    const label = draft.base?.remainingMillis === undefined ? 'Create it again' : 'Create a permanent key';
-    showProblem(`${cause} The key no longer exists.`, {label, accept});
-  }
+  showConflict(key, found.revision === undefined ? `${cause} The key no longer exists.` : cause, found, {unresolved: []});
 }
 
-function showConflict(draft, nothing, {revision, generation}) {
-  const accept = () => Object.assign(draft, {revision, generation});
+// The override also sets the fields of `consent` in the draft.
+function showConflict(key, cause, found, consent = {}) {
+  const {revision, generation} = found;
+  const accept = () => Object.assign(key.draft, {revision, generation}, consent);
   if (revision !== undefined) {
-    showProblem(`${nothing}: the key was changed meanwhile. Revision ${revision} is shown below, with the changes since you began.`
-      + ' Your text is still here: merge them into it first.', {label: `Overwrite revision ${revision}`, accept});
-  } else if (draft.base?.remainingMillis !== undefined) {
-    showProblem(`${nothing}: the key has expired or was deleted. If you create it again, it will never expire.`,
-      {label: 'Create a permanent key', accept});
+    key.overwrite = {cause, found, accept};
+    showOverwrite(key);
+    element('key-warning').scrollIntoView({block: 'nearest'});
+  } else if (key.isTemporary) {
+    showProblem(`${cause} If you create it again, it will never expire.`, {label: 'Create a permanent key', accept});
   } else {
-    showProblem(`${nothing}: the key was deleted meanwhile.`, {label: 'Create it again', accept});
+    showProblem(cause, {label: 'Create it again', accept});
   }
 }
 
@@ -229,8 +237,8 @@ function showSuccess(key, sent, {revision, generation}) {
   const {isDelete} = key.draft;
   key.name = sent.name;
   keyPanel.setNames([sent.name]);
-  const {remainingMillis, readAt} = key.draft.revision === undefined ? {} : key.current ?? key.draft.base;
-  const written = {revision, generation, value: sent.value, remainingMillis, readAt};
+  if (key.draft.revision === undefined) key.isTemporary = false;
+  const written = {revision, generation, value: sent.value};
   showWritten(key, isDelete ? undefined : written);
   if (sent.text === element('key-text').value) {
     setDraft(key, undefined);

@@ -10,6 +10,8 @@ const SLOW_MILLIS = 2 * REFRESH_MILLIS;
 const COUNT_MILLIS = 10_000;
 // Only a cell with such a word may break within words, so that it does not squeeze the other columns.
 const LONG_WORD = /\S{21}/;
+// In a table that would be cut off, such a word may break too.
+const WIDE_WORD = /\S{11}/;
 
 // Who vouches for the data of a part.
 const Source = Object.freeze({
@@ -213,8 +215,22 @@ class Part extends Poller {
       cells.forEach((cell, column) => fillCell(row.cells[column], typeof cell === 'object' ? cell : {text: cell}));
     });
     table.hidden = rows.length === 0;
+    if (table.hidden) table.classList.remove('tight');
+    else fit(table);
   }
 }
+
+// A table stays tight while its rows change, so that its layout does not jump with each read.
+function fit(table) {
+  if (table.offsetWidth > table.closest('section').querySelector('.marks').offsetWidth) table.classList.add('tight');
+}
+
+addEventListener('resize', () => {
+  for (const table of document.querySelectorAll('table')) {
+    table.classList.remove('tight');
+    fit(table);
+  }
+});
 
 function newRow(key, labels) {
   const row = document.createElement('tr');
@@ -253,4 +269,5 @@ function fillCell(cell, {text, style = '', action, isName}) {
   if (target.textContent === whole) target.removeAttribute('title');
   else target.title = whole;
   cell.classList.toggle('long', LONG_WORD.test(target.textContent));
+  cell.classList.toggle('wide', WIDE_WORD.test(target.textContent));
 }

@@ -9,6 +9,8 @@ const user = {
   authorization: undefined,
   // Undefined until the node has said it, and empty if the cluster has no users.
   name: undefined,
+  // The last name that was not empty. Unsaved text and filters are that user's, also while the cluster has no users.
+  owner: undefined,
   // They only decide what the page offers: the cluster checks each request.
   rights: undefined,
   // While this holds, the page shows only the form, and sends no reads.
@@ -29,13 +31,13 @@ function setUser({name, rights}) {
   const isOtherUser = name !== user.name;
   if (user.name !== undefined && isOtherUser) {
     for (const poller of Poller.all) poller.clear();
-    // What was read without a user is no secret, so its draft outlasts the start of authentication.
-    if (user.name !== '') {
-      scrollBeforeSignIn = 0;
-      document.dispatchEvent(new Event('userchange'));
-    }
   }
-  Object.assign(user, {name, rights});
+  // A draft outlasts the start of authentication, and a cluster that loses its users. It goes only when another user takes over.
+  if (name !== '' && user.owner !== undefined && name !== user.owner) {
+    scrollBeforeSignIn = 0;
+    document.dispatchEvent(new Event('userchange'));
+  }
+  Object.assign(user, {name, rights, owner: name || user.owner});
   if (isOtherUser && name !== '') claimLink();
   show(element('user-name'), printable(name));
   element('user').hidden = name === '';
@@ -68,7 +70,7 @@ function askToSignIn(refusal) {
   showSignIn(true);
   document.title = 'Sign in – Balsa';
   show(element('sign-in-reason'), whySignedOut(refusal));
-  show(element('sign-in-problem'), user.name ? `Sign in again. Unsaved text is kept only for ${printable(user.name)}.` : '');
+  show(element('sign-in-problem'), user.owner ? `Sign in again. Unsaved text is kept only for ${printable(user.owner)}.` : '');
   // Not an input, since the reader may be in the middle of typing a value.
   element(user.name === undefined ? 'sign-in-name' : 'sign-in-title').focus();
 }

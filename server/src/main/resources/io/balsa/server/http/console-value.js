@@ -1,6 +1,6 @@
 // The panel of one key: its value and its earlier revisions.
 /* global NO_GENERATION, Panel, SAGA_PREFIX, Source, bytesOf, cluster, counted, duration, element, hex, isText, mayLeaveDraft, mayWrite,
-   previewOf, reviewMessages, setDraft, show, showDiff */
+   previewOf, reviewMessages, setDraft, show, showDiff, showOverwrite, showStatus */
 /* exported showWritten */
 'use strict';
 
@@ -26,12 +26,18 @@ class Key {
   shown;
   // The editor's first revision, if the diff on the page starts there.
   shownBase;
+  // The number of changes in the diff, if it starts at the editor's first revision.
+  shownChanges;
+  // Whether the last revision that was read has a TTL or a session. This outlasts the key's value.
+  isTemporary = false;
   // The current revision, as the page shows it.
   seen;
   // The write that the reader prepares; see setDraft.
   draft;
   // The revision and generation of which the editor's message speaks, without a revision for a key that has no value.
   subjectOfMessage;
+  // The conflict of which the message speaks, as {cause, found, accept}, if the key has a value; see showOverwrite.
+  overwrite;
   // The ids of the elements to scroll into view after the next read, the most important one last.
   toReveal = [];
   wantedRevisions = REVISIONS_AT_ONCE;
@@ -66,7 +72,8 @@ class Key {
     if (found?.truncated && !known.has(found.revision)) {
       found = await this.#read(read, 0, MAX_VALUE_BYTES);
     }
-    const current = found && Object.assign(known.get(found.revision) ?? found, {remainingMillis: found.remainingMillis, readAt: Date.now()});
+    const current = found && Object.assign(known.get(found.revision) ?? found, {remainingMillis: found.remainingMillis});
+    if (found) this.isTemporary = found.remainingMillis !== undefined || found.session !== undefined;
     const revisions = [];
     for (let each = current; each?.revision && revisions.length < this.wantedRevisions; each = each.previous) {
       revisions.push(each);
@@ -116,6 +123,7 @@ class KeyPanel extends Panel {
     show(element('key-summary'), '');
     element('key-older').hidden = true;
     showButtons(this.item);
+    showOverwrite(this.item);
   }
 }
 
@@ -145,6 +153,7 @@ const keyPanel = new KeyPanel('key', 'keys', Source.REPLICA, async (read, panel)
   showButtons(key);
   // A read without a leader may be older than the message.
   if (cluster.hasLeader) reviewMessages(key, key.current ?? {generation: cluster.generation});
+  showOverwrite(key);
   for (const id of key.toReveal.splice(0)) element(id).scrollIntoView({block: 'nearest'});
 });
 
@@ -178,6 +187,8 @@ function startOf({value, valueBase64, truncated}) {
 function select(revision) {
   const key = keyPanel.item;
   key.selected = revision === key.current ? undefined : revision;
+  // The result of a write would seem to be about the earlier revision.
+  if (key.selected && key.subjectOfMessage) showStatus('');
   key.toReveal = ['key-content', 'key-changes', ...key.draft ? [] : ['key-title']];
   element('key-title').focus({preventScroll: true});
   keyPanel.refresh();
@@ -195,6 +206,7 @@ function dumpOf(bytes) {
 function showValue(key, chosen, whole, previous, base) {
   key.shown = chosen;
   key.shownBase = base;
+  key.shownChanges = undefined;
   element('key-content').hidden = !whole?.valueBytes;
   show(element('key-value'), !whole ? '' : isText(whole) ? whole.value : dumpOf(bytesOf(whole)));
   const hasDiff = Boolean(whole && previous && isText(whole) && isText(previous));
@@ -206,8 +218,9 @@ function showValue(key, chosen, whole, previous, base) {
   if (hasDiff) {
     const range = previous.generation === whole.generation ? `from revision ${previous.revision} to ${whole.revision}`
       : `from the cluster's former data to revision ${whole.revision}`;
-    show(element('key-diff-title'), `Changes ${base ? 'since you began to edit, ' : ''}${range}`);
-    showDiff(element('key-diff'), element('key-diff-rest'), previous.value, whole.value);
+    const changes = showDiff(element('key-diff'), element('key-diff-rest'), previous.value, whole.value);
+    show(element('key-diff-title'), `${counted(changes, 'change')} ${base ? 'since you began to edit, ' : ''}${range}`);
+    if (base) key.shownChanges = changes;
   } else {
     element('key-diff').replaceChildren();
     show(element('key-diff-title'), '');
@@ -229,11 +242,11 @@ function showSummary(key, chosen) {
 }
 
 // Why the editor could not write this value back as it is; empty if it can.
-function obstacleToEditing({name, current, shown}) {
+function obstacleToEditing({name, current, shown, draft}) {
   if (!isText(shown)) return 'It is binary, so it is shown in hexadecimal and cannot be edited here.';
   if (!mayWrite(name)) return 'You may read it, but not write it.';
   if (name.startsWith(SAGA_PREFIX)) return 'It belongs to a saga: use balsa saga to change it.';
-  if (current?.session) return 'It belongs to the session of a client, so it cannot be edited here.';
+  if (current?.session) return `It belongs to the session of a client${draft ? '' : ', so it cannot be edited here'}.`;
   // A text area has only line feeds.
   if (shown.value.includes('\r') && /\r(?!\n)|(?<!\r)\n/.test(shown.value)) return 'It has mixed line endings, so it cannot be edited here.';
   return '';

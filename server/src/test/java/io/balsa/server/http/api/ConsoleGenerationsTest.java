@@ -12,10 +12,12 @@ import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.statemachine.session.Users;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,12 +61,12 @@ class ConsoleGenerationsTest {
         client = node.withoutSession(SessionOptions.defaults());
     }
 
-    /** The browser also reports each failed request. */
+    /** The browser also reports each failed request, and gives advice on the sign-in form. */
     @AfterEach
     void noScriptHasFailed() {
         browser.visit("about:blank");
         stop();
-        assertThat(browser.messages()).allMatch(message -> message.contains("/v1/"));
+        assertThat(browser.messages()).allMatch(message -> message.contains("/v1/") || message.contains("[DOM]"));
     }
 
     private void serve() {
@@ -201,6 +203,52 @@ class ConsoleGenerationsTest {
         browser.click("#key", "Create it again");
         browser.awaitAll("#keys tbody", "mine");
         assertThat(browser.text("#key-status")).startsWith("The value is stored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nobody", "alice", "bob"})
+    @Tag("full")
+    void theDraftOfAUserOutlastsTheLossOfAllUsersButReachesNoOtherUser(String next) {
+        addUser("alice");
+        put("old");
+        serve();
+        browser.visit("http://" + address + "/#key=pool");
+        signIn("alice");
+        browser.click("#key", "Edit");
+        browser.fill("#key-text", "mine");
+        restartWith();
+        browser.awaitAll("main", "The key has no value.", "There are no keys.");
+        assertThat(browser.text("#top")).doesNotContain("alice");
+        assertThat(browser.value("#key-text")).isEqualTo("mine");
+
+        if (!next.equals("nobody")) {
+            addUser(next);
+            if (next.equals("bob")) {
+                browser.awaitAll("#sign-in-problem", "kept only for alice");
+                signIn(next);
+            }
+            browser.awaitAll("#user", "Signed in as " + next);
+        }
+        if (next.equals("bob")) {
+            assertThat(browser.value("#key-text")).isEmpty();
+        } else {
+            browser.click("#key", "Save");
+            browser.awaitAll("#key-problem", "Nothing was saved");
+            browser.click("#key", "Create it again");
+            browser.awaitAll("#key-status", "The value is stored");
+            assertThat(stored()).isEqualTo("mine");
+        }
+    }
+
+    private void addUser(String name) {
+        client.users().add(name, Optional.of("secret"), Set.of(Users.ADMIN), false);
+    }
+
+    private static void signIn(String name) {
+        browser.awaitText("body", text -> text.startsWith("Sign in to Balsa"));
+        browser.fill("#sign-in-name", name);
+        browser.fill("#sign-in-secret", "secret");
+        browser.click("#sign-in", "Sign in");
     }
 
     /** That write gives the cluster its generation, which the page does not know yet. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -210,6 +211,127 @@ class ConsoleKeysTest {
 
         browser.click("#key", "Overwrite revision " + theirs);
         browser.awaitText("#key-value", "mine"::equals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "permanent, session, belongs to the session",
+        "permanent, ttl, has a TTL",
+        "ttl, session, belongs to the session",
+        "ttl, longer, has a TTL",
+        "ttl, permanent, merge the changes into it first."
+    })
+    void anOverwriteKeepsTheLifetimeThatTheKeyHasNow(String before, String now, String warning) {
+        String name = "lifetime/" + before + "-" + now;
+        put(name, before);
+        open("lifetime/", before + "-" + now);
+        edit("mine");
+        long theirs = put(name, now);
+        KeyValue replaced = stored(name);
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-problem", warning);
+        browser.click("#key", "Overwrite revision " + theirs);
+        browser.awaitAll("#key-status", "The value is stored");
+
+        KeyValue mine = stored(name);
+        assertThat(mine.text()).isEqualTo("mine");
+        assertThat(mine.session()).isEqualTo(replaced.session());
+        Duration left = replaced.remaining().orElse(Duration.ZERO);
+        assertThat(mine.remaining().isPresent()).isEqualTo(replaced.remaining().isPresent());
+        assertThat(mine.remaining().orElse(Duration.ZERO)).isBetween(left.minusHours(1), left);
+    }
+
+    private static long put(String name, String lifetime) {
+        return switch (lifetime) {
+            case "ttl" -> values.put(name, lifetime, Lifetime.of(Duration.ofDays(1)));
+            case "longer" -> values.put(name, lifetime, Lifetime.of(Duration.ofDays(9)));
+            case "session" -> values.put(name, lifetime, Lifetime.session());
+            default -> values.put(name, lifetime);
+        };
+    }
+
+    @Test
+    void anOverwriteIsOfferedOnlyWhileItsRevisionIsShown() {
+        long first = values.put("unseen/key", "first");
+        open("unseen/", "key");
+        edit("mine");
+        browser.run("const real = fetch; const released = new Promise(resolve => window.release = resolve);"
+                + " window.fetch = (url, options) => url.pathname === '/v1/keys'"
+                + " ? released.then(() => real(url, options)) : real(url, options); keyPanel.refresh()");
+        long theirs = values.put("unseen/key", "theirs");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-problem", "You can overwrite revision " + theirs + " once it is shown");
+        assertThat(browser.text("#key")).doesNotContain("Overwrite", "theirs");
+
+        browser.run("release()");
+        browser.awaitAll("#key", "Overwrite revision " + theirs, "+ theirs");
+        browser.click("#key tbody", Long.toString(first));
+        browser.awaitText("#key-value", "first"::equals);
+        assertThat(browser.text("#key")).doesNotContain("Overwrite");
+        browser.click("#key tbody", Long.toString(theirs));
+        browser.click("#key", "Overwrite revision " + theirs);
+        browser.awaitText("#key-value", "mine"::equals);
+    }
+
+    @Test
+    void theResultOfASaveGoesWhenAnEarlierRevisionIsChosen() {
+        long first = values.put("result/key", "first");
+        open("result/", "key");
+        edit("second");
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-status", "The value is stored");
+        browser.click("#key tbody", Long.toString(first));
+        browser.awaitAll("#key-summary", "Earlier revision " + first);
+        assertThat(browser.text("#key")).doesNotContain("stored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConflictSaysHowManyChangesThereAreBesideItsOverride(boolean isOneLine) {
+        UnaryOperator<String> shape = text -> isOneLine ? text.replace('\n', ' ') : text;
+        values.put("counted/" + isOneLine, shape.apply(numberedLines(200, i -> "line " + i)));
+        browser.resize(1280, 657);
+        try {
+            open("counted/", String.valueOf(isOneLine));
+            edit("mine");
+            values.put(
+                    "counted/" + isOneLine,
+                    shape.apply(numberedLines(200, i -> (i == 20 || i == 180 ? "changed " : "line ") + i)));
+            browser.click("#key", "Save");
+            browser.awaitAll("#key-warning", "with 2 changes since you began", "Overwrite");
+            browser.awaitAll("#key-diff-title", "2 changes since you began");
+            awaitInView("#key-warning", "#key-changes");
+        } finally {
+            browser.resize(1280, 8_000);
+        }
+    }
+
+    /** PAD stands for 40,000 characters. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            pool=10 host=a       | pool=20 host=a       | 10    | 20    | 1 change
+            PAD a=1 PAD b=2 PAD  | PAD a=7 PAD b=8 PAD  | 1,2   | 7,8   | 2 changes
+            PAD x; PAD PAD       | PAD PAD y; PAD       | 'x; ' | 'y; ' | 2 changes
+            PADxPAD              | PADyPAD              | x     | y     | 1 change
+            PAD 😀 PAD           | PAD 😁 PAD           | 😀    | 😁    | 1 change
+            nothing              | shared               | ''    | ''    | 1 change
+            """)
+    void aDiffMarksWhatHasChangedWithinALine(String before, String after, String removed, String added, String count) {
+        String padding = "0123456789".repeat(4_000);
+        values.put("words/key", before.replace("PAD", padding));
+        values.put("words/key", after.replace("PAD", padding));
+        open("words/", "key");
+        assertThat(marks("del")).isEqualTo(removed);
+        assertThat(marks("ins")).isEqualTo(added);
+        assertThat(browser.text("#key-diff-title")).startsWith(count + " from");
+        assertThat(browser.text("#key-diff")).hasSizeLessThan(1_500);
+    }
+
+    private static Object marks(String side) {
+        return browser.run("return [...document.querySelectorAll('" + side + " mark')].map(m => m.textContent).join()");
     }
 
     private static String numberedLines(int count, IntFunction<String> line) {
@@ -504,11 +626,14 @@ class ConsoleKeysTest {
         assertThat(values.get("space/a.yaml ")).isEmpty();
     }
 
-    @Test
-    void aKeyThatHasExpiredBecomesPermanentOnlyWithConsent() {
-        values.put("expired/key", "first", Lifetime.of(Duration.ofDays(1)));
+    @ParameterizedTest
+    @CsvSource({"ttl, ttl", "permanent, ttl", "permanent, session"})
+    void aKeyThatHasExpiredBecomesPermanentOnlyWithConsent(String before, String last) {
+        put("expired/key", before);
         open("expired/", "key");
         edit("mine");
+        long revision = put("expired/key", last);
+        browser.awaitAll("#key-summary", "Revision " + revision);
         values.delete("expired/key");
         browser.click("#key", "Save");
         browser.awaitAll("#key-problem", "has expired", "it will never expire");

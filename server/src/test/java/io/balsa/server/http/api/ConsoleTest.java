@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console of a node, in a browser. Each test uses its own names. */
 @Tag("slow")
@@ -428,6 +429,23 @@ class ConsoleTest {
                         + " const range = new Range(); range.selectNodeContents(cell);"
                         + " return range.getClientRects().length > 1; }).length"))
                 .isEqualTo(0);
+        assertThat(browser.run(
+                        "const list = document.querySelector('#services'); return list.scrollWidth - list.clientWidth"))
+                .isEqualTo(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {721, 760, 900})
+    @Tag("full")
+    void noColumnIsCutOffByNamesThatFitOnAWideScreen(int width) {
+        session.services()
+                .register(ServiceInstance.of("tight_notifications1", "notifications_7d9f8c", "node17.shop.internal", 0)
+                        .withVersion("2027.01.09_build4711")
+                        .withStatus(ServiceStatus.UNHEALTHY));
+        browser.resize(width, 800);
+        browser.navigate("#to-services");
+        browser.fill("#services-prefix", "tight_");
+        browser.awaitText("#services tbody", text -> text.startsWith("tight_"));
         assertThat(browser.run(
                         "const list = document.querySelector('#services'); return list.scrollWidth - list.clientWidth"))
                 .isEqualTo(0);

@@ -129,9 +129,16 @@ function noteStatus({status, isCutOff, isLoaded}, isLate) {
     ? '' : ` The state takes ${megabytes(status.stateBytes)} of ${megabytes(status.maxStateBytes)} MB.`;
   show(element('cluster-name'), status.cluster);
   show(element('summary'), hasLeader ? `${status.leader} leads` : 'There is no leader');
-  const since = hasLeader ? `for ${leadingTime(status.leader, status.leaderUnchangedMillis)}, in term ${status.term}`
-    : `for this node, for at least ${duration(status.leaderUnchangedMillis)}`;
-  show(element('details'), `${since}. This is the page of ${status.id}.${state}`);
+  show(element('details'), detailsOf(status) + state);
+}
+
+// Continues the summary. The time of a follower says nothing about the election, since the follower may have started later.
+function detailsOf({id, leader, term, leaderUnchangedMillis}) {
+  const time = duration(leaderUnchangedMillis);
+  if (!leader) return `for this node, for at least ${time}. This is the page of ${id}.`;
+  if (leader === id) return `for ${time}, in term ${term}. This is the page of ${id}.`;
+  return `in term ${term}. This is the page of ${id}, which has been in contact with it for ${time};`
+    + ` only the page of ${leader} says since when it leads.`;
 }
 
 // A node knows only since when it has heard from another leader, which may have led before this node started or could reach it.
@@ -186,22 +193,30 @@ function megabytes(bytes) {
   return (bytes / 1e6).toLocaleString('en', {maximumFractionDigits: 1});
 }
 
-function stateOf(member) {
+// An open connection says little: that of a frozen node stays open for seconds. So it is green only if a leader vouches for the member.
+function stateOf(member, hasLeader) {
   if (member.silentMillis >= SILENT_MILLIS) return {text: `silent for ${duration(member.silentMillis)}`, style: 'bad'};
   if (!member.reachable) return {text: 'not connected', style: 'bad'};
+  if (member.responds === false) return {text: 'silent', style: 'bad'};
+  if (member.knownLeader) return {text: member.knownLeader === member.id ? 'leads' : `follows ${member.knownLeader}`, style: 'bad'};
   if (member.mode === 'snapshot') return {text: 'receives a snapshot'};
-  return {text: 'connected', style: 'good'};
+  return {text: 'connected', style: hasLeader ? 'good' : ''};
 }
 
 function adviceWithoutLeader(members) {
   const voters = members.filter(member => member.role !== 'learner');
-  const missing = voters.filter(member => !member.reachable).map(member => `${member.id} (${member.address})`);
-  if (missing.length === 0) {
-    return 'All voters are connected. An election usually takes a second. If this lasts, look at the logs of the nodes:'
-      + ' they may not reach each other, need further voters for a membership change, or have slow disks.';
+  const named = isSuch => voters.filter(isSuch).map(member => `${member.id} (${member.address})`).join(' and ');
+  const [missing, silent] = [named(member => !member.reachable), named(member => member.responds === false)];
+  if (missing || silent) {
+    return [
+      missing && `There is no connection to ${missing}.`, silent && `There is no response from ${silent}.`, `${quorum(voters)}.`,
+      `${silent ? 'Resume or restart' : 'Start'} the missing nodes, or repair the network between them.`,
+    ].filter(Boolean).join(' ');
   }
-  return `There is no connection to ${missing.join(' and ')}. ${quorum(voters)}.`
-    + ' Start the missing nodes, or repair the network between them.';
+  const leader = voters.find(member => member.knownLeader)?.knownLeader;
+  if (leader) return `Other voters know ${leader} as the leader, but this node does not hear it. If this lasts, repair the network between the two.`;
+  return 'All voters are connected. An election usually takes a second. If this lasts, look at the logs of the nodes:'
+    + ' they may not reach each other, need further voters for a membership change, or have slow disks.';
 }
 
 function quorum(voters) {
@@ -214,7 +229,8 @@ function quorum(voters) {
 }
 
 new Part('members', Source.NODE, async (read, part) => {
-  const {members} = await read('/v1/members');
+  const {members} = await read('/v1/members?probe=true');
+  const hasLeader = members.some(member => member.leader);
   part.fill(members.map(member => ({
     key: member.id,
     cells: [
@@ -222,13 +238,13 @@ new Part('members', Source.NODE, async (read, part) => {
       member.leader ? {text: 'leader', style: 'good'} : member.role,
       member.address,
       member.clientAddress ?? '',
-      stateOf(member),
+      stateOf(member, hasLeader),
       member.matchIndex ?? '',
       member.entriesBehind ?? '',
       Object.entries(member.metadata ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),
     ],
   })));
-  show(element('advice'), cluster.isExcluded || members.length === 0 || members.some(member => member.leader) ? '' : adviceWithoutLeader(members));
+  show(element('advice'), cluster.isExcluded || members.length === 0 || hasLeader ? '' : adviceWithoutLeader(members));
 });
 
 new Part('leaders', Source.NODE, async (read, part) => {

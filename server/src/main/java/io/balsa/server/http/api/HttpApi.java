@@ -52,7 +52,7 @@ public final class HttpApi {
 
     private static final List<Route> PAGES = List.of(
             page("/v1/status", Inputs.NONE, (node, client, request) -> status(node)),
-            page("/v1/members", Inputs.NONE, (node, client, request) -> MembersPage.of(node, client)),
+            new Api.Shown("/v1/members", Inputs.NONE.optional("probe"), new MembersPage()),
             new Api.Shown("/v1/health", Inputs.NONE.optional("survives", "report"), new HealthPage()),
             list(
                     "/v1/locks",

@@ -116,7 +116,7 @@ class ClusterPagesTest {
     }
 
     private static List<Map<String, Object>> members(CoordinationNode node, StateClient client) {
-        return list(json(MembersPage.of(node, client)), "members");
+        return list(json(MembersPage.of(node, client, false).join()), "members");
     }
 
     /** As a client reads it. */

@@ -8,6 +8,8 @@ import io.balsa.server.support.Browser;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.internal.local.LocalCluster;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -135,7 +137,9 @@ class ConsoleOutagesTest {
         cluster.start(followers.get(0));
         visit(followers.get(0), "");
         browser.awaitText("#summary", (leader + " leads")::equals);
-        assertThat(browser.text("#details")).startsWith("for at least ");
+        assertThat(browser.text("#details"))
+                .startsWith("in term ")
+                .contains("in contact with it for", "only the page of " + leader + " says since when it leads");
         browser.navigate("#to-leaders");
         browser.awaitAll("#leaders tbody", leader + "\t", "\tat least ");
 
@@ -382,6 +386,40 @@ class ConsoleOutagesTest {
             browser.click("#key", "Save");
         }
         assertSavedOnce();
+    }
+
+    /** The cluster's clock stops without a leader, while that of the page goes on for longer than the TTL. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void aSaveThroughAFailoverKeepsTheTimeThatTheClusterHasLeft(boolean losesQuorum) {
+        Duration ttl = Duration.ofDays(1);
+        try (StateClient client = cluster.node(leader).withoutSession(SessionOptions.defaults())) {
+            client.keyValues().put("lease", "old", Lifetime.of(ttl));
+        }
+        visit(followers.get(0), "#key=lease");
+        browser.click("#key", "Edit");
+        browser.fill("#key-text", "changed");
+        // No later read tells the page the time that is left.
+        browser.run("const real = fetch; window.fetch = (url, options) =>"
+                + " url.pathname === '/v1/keys' ? new Promise(() => {}) : real(url, options); keyPanel.refresh();"
+                + " const now = Date.now; Date.now = () => now() + " + 2 * ttl.toMillis());
+        cluster.stop(leader);
+        if (losesQuorum) {
+            cluster.stop(followers.get(1));
+            browser.click("#key", "Save");
+            browser.awaitText("#key-problem", text -> text.matches("(Nothing was saved|The change may or may not).*"));
+            cluster.start(followers.get(1));
+        }
+        browser.awaitText("#summary", (cluster.awaitLeader(JarProcess.PATIENCE) + " leads")::equals);
+
+        browser.click("#key", "Save");
+        browser.awaitAll("#key-status", "The value is stored");
+        try (StateClient client = cluster.node(followers.get(1)).withoutSession(SessionOptions.defaults())) {
+            KeyValue stored = client.keyValues().get("lease").orElseThrow();
+            assertThat(stored.text()).isEqualTo("changed");
+            assertThat(stored.remaining().orElseThrow()).isBetween(ttl.minusHours(1), ttl.minusMillis(1));
+        }
     }
 
     private void assertSavedOnce() {

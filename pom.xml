@@ -773,6 +773,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
+            <!-- The default patterns would also match an integration test whose name begins with Test. -->
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
             <forkCount>${balsa.test.forks}</forkCount>
             <groups>${balsa.test.groups}</groups>
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>

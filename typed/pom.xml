@@ -101,5 +101,30 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- The parent's profile of this name selects plain javac, which rejects the arguments above. -->
+      <id>unselected</id>
+      <activation>
+        <property>
+          <name>balsa.selection</name>
+        </property>
+        <file>
+          <missing>${basedir}/target/${balsa.selection}</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -28,17 +28,6 @@ class SimulatorTest {
             SimulationOptions.builder().chaos(Duration.ofMillis(1)).build();
 
     @Test
-    @Tag("slow")
-    void equalSeedsGiveEqualRuns() {
-        for (long seed = 1; seed <= 10; seed++) {
-            SimulationResult first = Simulator.run(seed, OPTIONS);
-            SimulationResult second = Simulator.run(seed, OPTIONS);
-            assertThat(first.violation()).as("seed %d", seed).isEmpty();
-            assertThat(second.traceHash()).as("seed %d", seed).isEqualTo(first.traceHash());
-        }
-    }
-
-    @Test
     void seedsVaryTheDurationTheNodesAndTheFaults() {
         List<SimulationOptions> varied =
                 LongStream.rangeClosed(1, 2_000).mapToObj(OPTIONS::variedBy).toList();

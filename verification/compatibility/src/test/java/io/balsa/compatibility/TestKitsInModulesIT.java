@@ -48,7 +48,7 @@ class TestKitsInModulesIT {
         new Application(directory, repository)
                 .copyOf(PROJECT, Map.of("</dependencies>", otherKits + typed + "</dependencies>"))
                 .replace("src/main/java/module-info.java", Map.of("io.balsa.lock", module))
-                .runMaven("test", "-DreuseForks=false");
+                .runMaven("test", "-DreuseForks=false", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
 
         assertThat(TESTS)
                 .allSatisfy(test -> assertThat(directory.resolve("target/surefire-reports/shop." + test + "Test.txt"))

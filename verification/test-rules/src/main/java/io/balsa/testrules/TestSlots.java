@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
@@ -21,15 +25,19 @@ import org.junit.platform.launcher.TestPlan;
  * without the configuration parameter {@value #SLOTS}, such as those of an IDE or those that a test runs itself, take none.
  *
  * <p>A class with the tag {@code processes} runs a cluster of JVMs, and takes two slots.
+ *
+ * <p>Many slow tests mostly wait for timers. So up to {@value #IDLE_SLOTS} slots may be taken, but those beyond the
+ * usual number only after the CPUs were {@linkplain IdleCpus idle}. A slow or busy machine keeps the usual number.
  */
 public final class TestSlots implements TestExecutionListener {
     static final String SLOTS = "balsa.test.slots";
+    static final String IDLE_SLOTS = "balsa.test.idle.slots";
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Path file;
 
-    /** Open while a plan runs; closing it releases the slot. */
+    /** Open while a plan waits or runs; closing it releases the slot. */
     private FileChannel channel;
 
     /** For JUnit, which finds this class by its name in {@code META-INF/services}. */
@@ -49,13 +57,34 @@ public final class TestSlots implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
-        plan.getConfigurationParameters()
-                .get(SLOTS, setting -> count(setting, Runtime.getRuntime().availableProcessors()))
-                .ifPresent(slots -> {
-                    while (!tryAcquire(needed(plan), slots)) {
-                        LockSupport.parkNanos(POLL_NANOS);
-                    }
-                });
+        int cpus = Runtime.getRuntime().availableProcessors();
+        ConfigurationParameters parameters = plan.getConfigurationParameters();
+        parameters.get(SLOTS, setting -> count(setting, cpus)).ifPresent(slots -> {
+            int idleSlots = parameters
+                    .get(IDLE_SLOTS, setting -> Math.max(slots, count(setting, cpus)))
+                    .orElse(slots);
+            acquire(needed(plan), slots, idleSlots, cpus);
+        });
+    }
+
+    /** One waiting class at a time watches the CPUs, so that it sees the load of the class that began before it. */
+    private void acquire(int needed, int slots, int idleSlots, int cpus) {
+        FileLock watch = null;
+        IdleCpus idle = null;
+        try {
+            while (!tryAcquire(needed, idle != null && idle.wereIdle() ? idleSlots : slots, idleSlots)) {
+                if (watch == null && idleSlots > slots) {
+                    watch = tryLock(idleSlots);
+                    idle = watch == null ? null : new IdleCpus(cpus);
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            if (watch != null) {
+                watch.release();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -75,30 +104,37 @@ public final class TestSlots implements TestExecutionListener {
         return plan.countTestIdentifiers(test -> test.getTags().contains(TestTag.create("processes"))) > 0 ? 2 : 1;
     }
 
-    /** Takes all needed slots or none, since classes that each waited with a part of theirs could deadlock. */
-    boolean tryAcquire(int needed, int slots) {
-        try {
-            if (channel == null) {
-                channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            }
-            int missing = Math.min(needed, slots);
-            for (int slot = 0; slot < slots; slot++) {
-                if (tryLock(slot) && --missing == 0) {
-                    return true;
-                }
-            }
-            release();
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /**
+     * Takes all needed slots or none, since classes that each waited with a part of theirs could deadlock.
+     *
+     * @param limit how many slots may be taken afterwards, by all classes together
+     * @param existing the number of slots, which is the highest limit
+     */
+    boolean tryAcquire(int needed, int limit, int existing) throws IOException {
+        if (channel == null) {
+            channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
+        List<FileLock> free = new ArrayList<>();
+        for (int slot = 0; slot < existing; slot++) {
+            FileLock lock = tryLock(slot);
+            if (lock != null) {
+                free.add(lock);
+            }
+        }
+        int wanted = Math.min(needed, limit);
+        boolean fits = existing - free.size() + wanted <= limit;
+        for (FileLock surplus : free.subList(fits ? wanted : 0, free.size())) {
+            surplus.release();
+        }
+        return fits;
     }
 
-    private boolean tryLock(int slot) throws IOException {
+    /** Returns null if another class has the lock. */
+    private FileLock tryLock(int position) throws IOException {
         try {
-            return channel.tryLock(slot, 1, false) != null;
+            return channel.tryLock(position, 1, false);
         } catch (OverlappingFileLockException heldInThisJvm) {
-            return false;
+            return null;
         }
     }
 

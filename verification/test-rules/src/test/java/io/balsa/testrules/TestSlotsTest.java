@@ -2,6 +2,7 @@ package io.balsa.testrules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,38 +22,61 @@ class TestSlotsTest {
     }
 
     @Test
-    void aThirdClassGetsOneOfTwoSlotsOnlyAfterARelease(@TempDir Path directory) {
+    void aThirdClassGetsOneOfTwoSlotsOnlyAfterARelease(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("slots");
         TestSlots first = new TestSlots(file);
         TestSlots second = new TestSlots(file);
         TestSlots third = new TestSlots(file);
         try {
-            assertThat(first.tryAcquire(1, 2)).isTrue();
-            assertThat(second.tryAcquire(1, 2)).isTrue();
-            assertThat(third.tryAcquire(1, 2)).isFalse();
+            assertThat(first.tryAcquire(1, 2, 2)).isTrue();
+            assertThat(second.tryAcquire(1, 2, 2)).isTrue();
+            assertThat(third.tryAcquire(1, 2, 2)).isFalse();
 
             second.release();
-            assertThat(third.tryAcquire(1, 2)).isTrue();
+            assertThat(third.tryAcquire(1, 2, 2)).isTrue();
         } finally {
             List.of(first, second, third).forEach(TestSlots::release);
         }
     }
 
     @Test
-    void aClusterTakesTwoSlotsOrNone(@TempDir Path directory) {
+    void aClusterTakesTwoSlotsOrNone(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("slots");
         TestSlots first = new TestSlots(file);
         TestSlots second = new TestSlots(file);
         TestSlots single = new TestSlots(file);
         try {
-            assertThat(first.tryAcquire(needed(Cluster.class), 3)).isTrue();
-            assertThat(second.tryAcquire(needed(Cluster.class), 3)).isFalse();
-            assertThat(single.tryAcquire(needed(TestSlotsTest.class), 3)).isTrue();
+            assertThat(first.tryAcquire(needed(Cluster.class), 3, 3)).isTrue();
+            assertThat(second.tryAcquire(needed(Cluster.class), 3, 3)).isFalse();
+            assertThat(single.tryAcquire(needed(TestSlotsTest.class), 3, 3)).isTrue();
 
             first.release();
-            assertThat(second.tryAcquire(2, 1)).as("the only slot is enough").isTrue();
+            single.release();
+            assertThat(second.tryAcquire(2, 1, 1)).as("the only slot is enough").isTrue();
         } finally {
             List.of(first, second, single).forEach(TestSlots::release);
+        }
+    }
+
+    @Test
+    void aClassThatBeganBesideIdleOnesCountsAgainstTheUsualLimit(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("slots");
+        TestSlots first = new TestSlots(file);
+        TestSlots second = new TestSlots(file);
+        TestSlots third = new TestSlots(file);
+        try {
+            assertThat(first.tryAcquire(1, 1, 2)).isTrue();
+            assertThat(second.tryAcquire(1, 1, 2)).isFalse();
+            assertThat(second.tryAcquire(1, 2, 2)).isTrue();
+            assertThat(third.tryAcquire(1, 2, 2)).isFalse();
+
+            first.release();
+            assertThat(third.tryAcquire(1, 1, 2)).isFalse();
+
+            second.release();
+            assertThat(third.tryAcquire(1, 1, 2)).isTrue();
+        } finally {
+            List.of(first, second, third).forEach(TestSlots::release);
         }
     }
 

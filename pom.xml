@@ -141,6 +141,8 @@
       (.mvn/maven.config), and TestSlots, of the module test-rules, keeps all together to this number.
     -->
     <balsa.test.concurrency>1.5C</balsa.test.concurrency>
+    <!-- How many run while those that have begun leave the CPUs idle. The profile ci raises it. -->
+    <balsa.test.idle.concurrency>${balsa.test.concurrency}</balsa.test.idle.concurrency>
     <!-- Test JVMs per module. Each takes seconds to warm up, so only modules with many tests have more. -->
     <balsa.test.forks>2</balsa.test.forks>
     <!-- Most of their code runs too rarely to be worth the slow compiler, which would take a third of their time. -->
@@ -793,6 +795,7 @@
               <configurationParameters>
                 junit.jupiter.extensions.autodetection.enabled = true
                 balsa.test.slots = ${balsa.test.concurrency}
+                balsa.test.idle.slots = ${balsa.test.idle.concurrency}
               </configurationParameters>
             </properties>
           </configuration>
@@ -818,6 +821,7 @@
               <configurationParameters>
                 junit.jupiter.extensions.autodetection.enabled = true
                 balsa.test.slots = ${balsa.test.concurrency}
+                balsa.test.idle.slots = ${balsa.test.idle.concurrency}
               </configurationParameters>
             </properties>
           </configuration>
@@ -1158,12 +1162,43 @@
       </properties>
     </profile>
     <profile>
-      <!-- With the profile slow: those of its tests that .ci/run runs for every change. -->
+      <!-- With the profile slow: those of its tests that .ci/run runs for every change, except those of the profile background. -->
       <id>ci</id>
       <properties>
-        <balsa.test.excluded.groups>full</balsa.test.excluded.groups>
-        <balsa.it.excluded.groups>nemesis,full</balsa.it.excluded.groups>
+        <balsa.test.excluded.groups>full,background</balsa.test.excluded.groups>
+        <balsa.it.excluded.groups>nemesis,full,background</balsa.it.excluded.groups>
+        <balsa.test.idle.concurrency>2.5C</balsa.test.idle.concurrency>
       </properties>
+    </profile>
+    <profile>
+      <!--
+        The slow tests that only compute, in virtual time. .ci/run gives them the CPU time that the other tests leave. Those of a module share
+        one JVM, so that the optimizing compiler does its work once.
+      -->
+      <id>background</id>
+      <properties>
+        <balsa.test.groups>background</balsa.test.groups>
+        <balsa.test.excluded.groups>full</balsa.test.excluded.groups>
+        <balsa.test.compiler>${balsa.test.optimizing.compiler} -Xms1g</balsa.test.compiler>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <forkCount>1</forkCount>
+                <!-- Puts SimulatedSeedsIT near the end, where it can use all CPUs if the other steps are over. -->
+                <runOrder>reversealphabetical</runOrder>
+                <includes combine.children="append">
+                  <include>**/*IT.java</include>
+                </includes>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- With the profile slow: the tests that the profile ci omits, and all random tests with a fresh seed. `.ci/run full` adds them. -->

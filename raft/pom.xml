@@ -123,7 +123,7 @@
     <balsa.test.flags>${balsa.jvm.flags}</balsa.test.flags>
     <!-- The state that LargeSnapshotInstallTest installs. -->
     <balsa.snapshot.bytes>268435456</balsa.snapshot.bytes>
-    <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
+    <balsa.test.forks>${balsa.test.idle.concurrency}</balsa.test.forks>
   </properties>
 
   <build>

@@ -17,7 +17,7 @@
   <properties>
     <!-- The jar has all libraries inside: it is downloaded and run. Who depended on it would have everything twice. -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
+    <balsa.test.forks>${balsa.test.idle.concurrency}</balsa.test.forks>
     <!-- Whether to leave out the archive, with its SBOM and list of licences. See the profiles below. -->
     <balsa.archive.skip>true</balsa.archive.skip>
     <balsa.licenses.skip>${balsa.archive.skip}</balsa.licenses.skip>

@@ -16,7 +16,7 @@
   <description>The tests that every lock service and every service registry behind Balsa's interfaces passes, for authors of another one.</description>
 
   <properties>
-    <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
+    <balsa.test.forks>${balsa.test.idle.concurrency}</balsa.test.forks>
   </properties>
 
   <dependencies>

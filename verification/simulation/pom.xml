@@ -170,7 +170,7 @@
             PlantedBugsTest exchanges classes of its own JVM, which then compiles them anew: quickly rather than well, since each
             runs only for some seeds.
           -->
-          <argLine>-Djdk.attach.allowAttachSelf=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g</argLine>
+          <argLine>-Djdk.attach.allowAttachSelf=true ${balsa.test.compiler} -Xmx1g</argLine>
           <systemPropertyVariables>
             <planted.anew>${planted.anew}</planted.anew>
           </systemPropertyVariables>

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls of hosts whose catalogs have not heard of the change of members that their group has just acknowledged. It begins on n1 to n3. */
 @Tag("slow")
+@Tag("background")
 class CallsAfterMemberChangesTest {
     private static final long SECOND = 1_000_000_000;
 

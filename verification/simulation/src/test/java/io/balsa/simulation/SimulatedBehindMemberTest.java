@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code balsa health} says of followers that lack entries. All times are virtual. */
 @Tag("slow")
+@Tag("background")
 class SimulatedBehindMemberTest {
     /** The verdict on the statuses, with what each member says of itself. */
     private static ClusterHealth health(SickGroup group) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bulk writers fill the links of a leader, and a quiet session still gets its turn. All times are virtual. */
 @Tag("slow")
+@Tag("background")
 class SimulatedBulkWritesTest {
     private static final long MEGABIT = 125_000;
     private static final int VALUE_BYTES = 100_000;

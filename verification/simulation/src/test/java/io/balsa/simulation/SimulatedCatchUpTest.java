@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member that lacks the whole state catches up over a link with a given bandwidth and round trip. All times are virtual. */
 @Tag("slow")
+@Tag("background")
 class SimulatedCatchUpTest {
     private static final long KB = 1_000;
     private static final long MB = 1_000 * KB;

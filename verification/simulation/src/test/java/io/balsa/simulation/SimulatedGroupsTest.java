@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated hosts with many groups. */
 @Tag("slow")
+@Tag("background")
 class SimulatedGroupsTest {
     @Test
     void noSeedBreaksAnInvariant() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated groups that sleep. */
 @Tag("slow")
+@Tag("background")
 class SimulatedIdleGroupsTest {
     private static final long SEEDS = Long.getLong("balsa.simulation.idleSeeds", 30);
 

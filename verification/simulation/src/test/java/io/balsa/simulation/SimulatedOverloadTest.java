@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients of a group whose state is the bottleneck. All times are virtual. */
 @Tag("slow")
+@Tag("background")
 class SimulatedOverloadTest {
     private static final long LOAD_MILLIS = 40_000;
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated restores of one backup on several machines. */
 @Tag("slow")
+@Tag("background")
 class SimulatedRestoresTest {
     private static final long SEEDS = Long.getLong("balsa.simulation.restoreSeeds", 40);
 

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters with all faults. Each seed runs twice. */
+@Tag("background")
 class SimulatedSeedsIT {
     /** From 250 on, each kind of fault occurs. */
     private static final long SEEDS = Long.getLong("balsa.simulation.seeds", 2_250);

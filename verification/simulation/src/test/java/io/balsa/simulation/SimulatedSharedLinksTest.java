@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hosts of many groups in virtual time. Their links are so slow that one group's frames delay all the others. */
 @Tag("slow")
+@Tag("background")
 class SimulatedSharedLinksTest {
     private static final int GROUPS = 18;
     private static final long ONE_MEGABIT = 125_000;

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that are alive, and slow or hung. All times are virtual. */
 @Tag("slow")
+@Tag("background")
 class SimulatedSicknessTest {
     private static final long SEEDS = Long.getLong("balsa.simulation.sickSeeds", 1);
 

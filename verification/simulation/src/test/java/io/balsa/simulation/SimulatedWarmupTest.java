@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each new leader pauses its state, as one does that loads its jobs. All times are virtual. */
 @Tag("slow")
+@Tag("background")
 class SimulatedWarmupTest {
     private final List<SickMember> leaders = new ArrayList<>();
     private SickGroup group;

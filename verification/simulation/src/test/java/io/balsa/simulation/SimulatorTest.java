@@ -42,6 +42,7 @@ class SimulatorTest {
 
     @Test
     @Tag("slow")
+    @Tag("background")
     void readingTheTraceDoesNotChangeTheRun() {
         List<String> lines = new ArrayList<>();
         SimulationResult read = Simulator.run(7, OPTIONS.withTailLines(10), lines::add);
@@ -52,6 +53,7 @@ class SimulatorTest {
 
     @Test
     @Tag("slow")
+    @Tag("background")
     void serversCloseWithASnapshot() {
         List<String> closes = new ArrayList<>();
         SimulationOptions kills =
@@ -70,6 +72,7 @@ class SimulatorTest {
 
     @Test
     @Tag("slow")
+    @Tag("background")
     void aTraceBeginsWithLinesThatFitATerminal() {
         for (long seed = 1; seed <= 30; seed++) {
             List<String> lines = new ArrayList<>();
@@ -166,6 +169,7 @@ class SimulatorTest {
     @Tag("case-38")
     @Tag("case-49")
     @Tag("slow")
+    @Tag("background")
     void lostServersAreReplacedByOthersOfTheirNames() {
         SimulationOptions options = SimulationOptions.builder()
                 .faults(EnumSet.of(Fault.DISK_LOSS, Fault.WIPED_DISK, Fault.MEMBERSHIP_CHANGE, Fault.PARTITION))
@@ -186,6 +190,7 @@ class SimulatorTest {
     @Test
     @Tag("case-97")
     @Tag("slow")
+    @Tag("background")
     void restoredClustersTakeNothingForTheirOwn() {
         SimulationOptions options = SimulationOptions.builder()
                 .faults(EnumSet.of(Fault.RESTORED_CLUSTER, Fault.MEMBERSHIP_CHANGE, Fault.LOSS))
@@ -214,6 +219,7 @@ class SimulatorTest {
     @Tag("case-75")
     @Tag("case-76")
     @Tag("slow")
+    @Tag("background")
     void theWorkloadUsesLocksInEveryMode() {
         Set<LockMode> modes = EnumSet.noneOf(LockMode.class);
         // Only few seeds have a holder whose lease ends between its check and its access.
@@ -249,6 +255,7 @@ class SimulatorTest {
     /** As for locks, the checks of keys are worth only as much as the clients' use of them. */
     @Test
     @Tag("slow")
+    @Tag("background")
     void theWorkloadUsesTransactionsLifetimesAndWatches() {
         long transactions = 0;
         long ended = 0;
@@ -275,6 +282,7 @@ class SimulatorTest {
 
     @Test
     @Tag("slow")
+    @Tag("background")
     void withoutFaultsValuesEndAsSoonAsTheirTimeIsOver() {
         long ended = 0;
         for (long seed = 1; ended < 20; seed++) {
@@ -301,6 +309,7 @@ class SimulatorTest {
     /** The example in docs/internals/simulation.md. */
     @Test
     @Tag("slow")
+    @Tag("background")
     void simulatesAStateMachineOfTheApplication() {
         for (long seed = 1; seed <= 10; seed++) {
             SimulationResult result = Simulator.run(seed, counting(CounterMachine::new));

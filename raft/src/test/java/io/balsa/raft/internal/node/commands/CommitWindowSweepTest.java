@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares a group with the same one without a window, from fast disks and links to slow ones. Times are virtual. */
 @Tag("slow")
+@Tag("background")
 class CommitWindowSweepTest {
     private static final long SECOND = 1_000 * MILLI;
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** TTLs on simulated clusters that are otherwise quiet. */
 @Tag("slow")
+@Tag("background")
 class SimulatedDeadlinesTest {
     @Test
     @Tag("case-71")

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The virtual time from the kill of a leader to its successor's first commit, and what a reset connection costs. */
 @Tag("slow")
+@Tag("background")
 class SimulatedFailoversTest {
     private static final double TIMEOUT_NANOS = 500 * MILLI;
     private static final int SEEDS = 8;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated clusters that grow by servers which were not told to join. */
 @Tag("slow")
+@Tag("background")
 class SimulatedGrowthTest {
     private static final long SEEDS = Long.getLong("balsa.simulation.growthSeeds", 100);
 

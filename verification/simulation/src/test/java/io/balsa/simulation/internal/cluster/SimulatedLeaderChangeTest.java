@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a change of leader costs a writer, in virtual time and with the same delay on every link. Connections take no time to open. */
 @Tag("slow")
+@Tag("background")
 class SimulatedLeaderChangeTest {
     private static final int VOTERS = 3;
 

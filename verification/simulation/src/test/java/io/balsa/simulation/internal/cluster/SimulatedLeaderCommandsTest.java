@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated groups whose leaders decide in their memory. */
 @Tag("slow")
+@Tag("background")
 class SimulatedLeaderCommandsTest {
     private static Set<Outcome> run(long seeds, Set<Fault> faults) {
         Set<Outcome> lateOutcomes = EnumSet.noneOf(Outcome.class);

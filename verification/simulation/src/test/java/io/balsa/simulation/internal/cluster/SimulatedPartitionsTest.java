@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("background")
 class SimulatedPartitionsTest {
     private static final long SEEDS = Long.getLong("partitions.seeds", 5);
 

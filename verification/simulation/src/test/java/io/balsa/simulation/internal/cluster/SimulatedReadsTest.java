@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated reads beside a deposed leader. */
 @Tag("slow")
+@Tag("background")
 class SimulatedReadsTest {
     private static final long SEEDS = Long.getLong("balsa.simulation.readSeeds", 48);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated clusters whose membership follows edited lists. */
 @Tag("slow")
+@Tag("background")
 class SimulatedRolloutsTest {
     @Test
     void theVotersFollowTheListsUnderAllFaults() {

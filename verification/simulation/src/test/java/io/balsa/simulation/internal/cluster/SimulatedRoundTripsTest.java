@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a call costs in round trips and messages, in virtual time and with the same delay on every link. */
 @Tag("slow")
+@Tag("background")
 class SimulatedRoundTripsTest {
     private static final ClientRequest READ = ReadingCluster.read(ReadConsistency.LINEARIZABLE);
     private static final int ROUND_TRIPS = 50;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whole nodes in virtual time, on links that take many election timeouts of 500 ms for one message. */
 @Tag("slow")
+@Tag("background")
 class SimulatedSlowFramesTest {
     private static final long ONE_MEGABIT = 125_000;
     private static final long TIMEOUT_MILLIS = 500;

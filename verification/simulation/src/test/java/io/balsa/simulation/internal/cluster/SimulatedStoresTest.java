@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulated clusters with a state on disk. */
 @Tag("slow")
+@Tag("background")
 class SimulatedStoresTest {
     @Test
     void noSeedBreaksAnInvariant() {

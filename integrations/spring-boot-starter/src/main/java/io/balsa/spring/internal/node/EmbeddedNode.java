@@ -90,6 +90,7 @@ public final class EmbeddedNode implements AutoCloseable {
      */
     public static EmbeddedNode start(
             BalsaProperties properties, Environment environment, Optional<NodeTracing> tracing) {
+        Launch.rejectCheckpoint();
         NodeProperties more = NodeProperties.of(environment);
         boolean isTraining = Launch.isTrainingRun(environment);
         boolean isTest = !isTraining && !properties.inMemory() && Launch.isTestOnRealData(environment);

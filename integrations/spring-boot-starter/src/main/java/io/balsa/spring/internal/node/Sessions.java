@@ -36,6 +36,10 @@ public final class Sessions {
      */
     public static Session open(
             BalsaProperties properties, Optional<CoordinationNode> node, Environment environment, CallTracing tracing) {
+        if (node.isPresent()) {
+            // The application may have declared the node itself.
+            Launch.rejectCheckpoint();
+        }
         NodeProperties.warnOfUnused(environment);
         SessionOptions options = options(properties, environment, tracing);
         Duration patience = properties.waitForCluster();

@@ -43,6 +43,22 @@ public final class Launch {
                 && mayRedirect(environment);
     }
 
+    /**
+     * Fails a start that Spring would end in a CRaC checkpoint. Call it if the application has a node.
+     *
+     * @throws StartFailure with the reason
+     */
+    public static void rejectCheckpoint() {
+        if ("onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.checkpoint"))) {
+            throw new StartFailure(
+                    "This application embeds a Balsa node, so it can't be checkpointed with CRaC"
+                            + " (spring.context.checkpoint=onRefresh): the image would hold the node's ID, data and"
+                            + " sockets, and each instance that is restored from it would act as that same node.",
+                    "Remove spring.context.checkpoint. For a fast start, build an AOT cache instead, with"
+                            + " -XX:AOTCacheOutput=FILE and -Dspring.context.exit=onRefresh.");
+        }
+    }
+
     private static boolean mayRedirect(Environment environment) {
         return environment.getProperty(REDIRECT, Boolean.class, true);
     }

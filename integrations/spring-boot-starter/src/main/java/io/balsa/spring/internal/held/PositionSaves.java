@@ -13,7 +13,15 @@ public final class PositionSaves {
     public static void run(Runnable action) {
         List<Held> locks =
                 HeldByThread.HAS_TRANSACTIONS ? CommitChecks.locksOfThread().toList() : List.of();
-        ScopedValue.where(SAVING, locks).run(action);
+        // The interrupt that has stopped the work would close the connection of a virtual thread.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            ScopedValue.where(SAVING, locks).run(action);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Whether the calling thread is saving the position of its work under this lock, which is still held for it. */

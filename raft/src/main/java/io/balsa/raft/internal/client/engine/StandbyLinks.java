@@ -24,7 +24,7 @@ final class StandbyLinks {
     private static final int QUICK_ATTEMPTS = 5;
 
     /** How long after the loss of the last connection such an attempt may begin, so that slow failures don't add up. */
-    private static final long QUICK_ATTEMPTS_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUICK_ATTEMPTS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The range of a random delay before a dial. */
     private enum Delay {

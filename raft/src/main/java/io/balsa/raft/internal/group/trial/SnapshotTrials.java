@@ -132,6 +132,7 @@ public final class SnapshotTrials implements AutoCloseable {
                 outcome = run(cut, target);
             } else {
                 requireNoFailure(cut, "There is no time for another trial");
+                logger.info("{} has no time to read back its snapshot on close, and keeps its log", name);
                 return;
             }
         } catch (InterruptedException e) {
@@ -243,7 +244,13 @@ public final class SnapshotTrials implements AutoCloseable {
                 cut,
                 "It can't repeat that trial, since " + needs + ". Once the cause is removed, start this member with "
                         + heap + ". Or, to accept snapshots without a trial, " + accept);
-        if (!hasLoggedSkip) {
+        if (budget.exceedsHeap(copyBytes)) {
+            logger.warn(
+                    "{} may need a heap of over {} MiB to restart, since a restore copies small values that its state"
+                            + " shares; give it that heap, or hold those values in an object of a class",
+                    name,
+                    mebibytes(copyBytes));
+        } else if (!hasLoggedSkip) {
             hasLoggedSkip = true;
             logger.info("{} does not read its snapshot back, since {}; that needs {}", name, needs, heap);
         }

@@ -56,6 +56,11 @@ public final class TrialBudget {
         return copyBytes <= TRIVIAL_BYTES || heapFor(copyBytes) <= heapBytes;
     }
 
+    /** Whether a restored state would not fit even by itself. */
+    boolean exceedsHeap(long copyBytes) {
+        return copyBytes > heapBytes;
+    }
+
     /** The smallest heap in which a copy fits. */
     long heapFor(long copyBytes) {
         return Math.max(heapForStatesAnd(copyBytes), (usedBytes.getAsLong() + copyBytes) * 100 / USABLE_PERCENT);

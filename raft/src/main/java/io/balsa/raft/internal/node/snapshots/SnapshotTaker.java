@@ -108,6 +108,10 @@ public final class SnapshotTaker {
     }
 
     private boolean isNeeded(LogRetention retention, long index) {
+        if (dueIndex != Long.MAX_VALUE) {
+            // The writer must be free at that entry, since entries don't wait for it.
+            return false;
+        }
         return retention.isDue(bytes, entries)
                 || retention.isCostly(bytes, entries)
                 || (entries % ENTRIES_PER_SIZE_CHECK == 0 && retention.fillsInterval(index - entries + 1, index));

@@ -30,6 +30,7 @@ class ManualTest {
                 "discovery",
                 "cap",
                 "transaction",
+                "integrations/spring-boot-starter",
                 "server",
                 "verification/simulation")) {
             try (Stream<Path> files = Files.walk(Repository.file(module + "/src"))) {

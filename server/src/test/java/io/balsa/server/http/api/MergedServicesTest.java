@@ -27,12 +27,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The lists of the HTTP port on a node whose services with the prefixes b and d have the strategy ap. */
+@Tag("slow")
 class MergedServicesTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final List<String> ALL = new ArrayList<>();

@@ -27,7 +27,8 @@ public final class SnapshotWriter extends ValueWriter {
     static final int SHAREABLE = 28;
     static final int SHARED = 29;
 
-    private static final int MAX_INLINE_DEPTH = Cbor.MAX_DEPTH / 2;
+    /** No state of format 1 is deeper, so the constructors of each find its objects as finished as they did there. */
+    private static final int MAX_INLINE_DEPTH = Cbor.MAX_DEPTH;
 
     /** Stands for the ID of an object that nothing else may refer to, since a restore replaces it by a copy. */
     private static final Integer UNSHAREABLE = -1;

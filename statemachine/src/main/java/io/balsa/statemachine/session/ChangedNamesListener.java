@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * <p>The owner makes one call at a time; any thread may close it.
  */
 final class ChangedNamesListener implements Consumer<Set<String>> {
-    /** A round ends when this many names have failed alone, since the listener is then probably down. */
+    /** A round ends when this many names in a row have failed alone, since the listener is then probably down. */
     private static final int MAX_SINGLE_FAILURES = 3;
 
     private final Consumer<? super Set<String>> listener;
@@ -129,7 +129,10 @@ final class ChangedNamesListener implements Consumer<Set<String>> {
             retryFailure = failure.get();
             singleFailures++;
             failed.addLast(name);
-        } else if (!hasAcceptedSingle) {
+            return;
+        }
+        singleFailures = 0;
+        if (!hasAcceptedSingle) {
             hasAcceptedSingle = true;
             // The listener may have recovered during this round.
             retriesTogether = true;

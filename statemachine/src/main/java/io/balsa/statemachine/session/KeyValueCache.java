@@ -219,8 +219,8 @@ public final class KeyValueCache implements AutoCloseable {
     /**
      * Calls a listener after changes. The listeners of a cache run one at a time, and later changes wait for them. If
      * the listener throws, it gets those names again in one call after 100 ms to 10 s, or when they change again. After
-     * each failed call with several names, it gets them one by one, until three have failed. Other names arrive without
-     * the failed ones, so one bad value does not block the listener.
+     * each failed call with several names, it gets them one by one, until three fail in a row. Other names arrive
+     * without the failed ones, so one bad value does not block the listener.
      *
      * @param listener gets the names whose value has changed, also those that have none any more
      */

@@ -112,6 +112,13 @@ class ChangedNamesListenerTest {
     }
 
     @Test
+    void aRoundGoesOnWhileTheListenerAcceptsSomeNames() throws InterruptedException {
+        bad.addAll(List.of("a", "c", "e", "g"));
+        change("a", "b", "c", "d", "e", "f", "g", "h");
+        assertThat(nextRetries(9)).containsExactly("a", "b", "cdefgh", "c", "d", "e", "f", "g", "h");
+    }
+
+    @Test
     void newNamesArriveTogetherAndWithoutTheFailedOnes() {
         bad.add("bad");
         change("bad");

@@ -27,7 +27,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -127,6 +129,29 @@ class ReplicatedTest {
         Replicated<Shop> restarted = members.start(1, Shop.SCHEMA);
         assertThat(teaIn(restarted)).isEqualTo(5);
         assertThat((int) restarted.read(state -> state.notes.size())).isEqualTo(1);
+    }
+
+    static final class Pages {
+        final Map<String, Long> recent = new LinkedHashMap<>(16, 0.75f, true);
+    }
+
+    record Visit(String url) implements Command<Pages, Long> {
+        @Override
+        public Long apply(Pages pages) {
+            return pages.recent.merge(url, 1L, Long::sum);
+        }
+    }
+
+    @Test
+    void aNewGroupRefusesItsCommandsWithTheTypeThatItCannotAdopt() {
+        members = new TypedMembers(directory, 1);
+        Replicated<Pages> pages = members.start(1, Schema.of(Pages::new, Visit.class));
+
+        assertThatThrownBy(() -> pages.call(new Visit("/")))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContainingAll("Pages.recent: a map in access order", "putLast");
+        await().untilAsserted(
+                        () -> assertThat(pages.group().health().toString()).contains("Pages.recent"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.group.layer.Execution;
 import io.balsa.raft.internal.group.layer.LayerMember;
 import io.balsa.raft.internal.group.layer.LayeredState;
 import io.balsa.raft.internal.group.layer.StateLayer;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -87,9 +89,17 @@ final class CountingLayer implements StateLayer {
         }
 
         @Override
-        public byte[] apply(byte[] command) {
+        public Execution execute(byte[] command) {
             count.incrementAndGet();
-            return null;
+            return new Execution("Count", Execution.Outcome.DONE, new byte[0]);
+        }
+
+        @Override
+        public void skip(byte[] command) {}
+
+        @Override
+        public Map<String, Long> checksums() {
+            return Map.of("count", count.get());
         }
 
         @Override
@@ -125,7 +135,13 @@ final class CountingLayer implements StateLayer {
             long estimate = count.get() < tooLargeFrom
                     ? heapBytes
                     : Runtime.getRuntime().maxMemory();
+            Map<String, Long> checksums = checksums();
             return new WrittenSnapshot() {
+                @Override
+                public Map<String, Long> checksums() {
+                    return checksums;
+                }
+
                 @Override
                 public long heapBytes() {
                     return estimate;

@@ -11,9 +11,10 @@ package io.balsa.typed;
 public interface Command<S, R> {
     /**
      * Changes the state. It must be deterministic, so it may not use a clock, random numbers, the order of a {@code
-     * HashMap}, files or other services. A later build must give a command the same meaning, since the log is replayed.
+     * HashMap}, files or other services. To change what a command does, use a migration.
      *
-     * <p>Any exception but a {@link RejectedException} halts the member, and so all members.
+     * <p>If it throws, the group undoes it, and its caller gets a {@link CommandUndoneException}. That costs a restore
+     * of the whole state. An {@link OutOfMemoryError} or a {@link LinkageError} halts the member.
      *
      * @return the result, of which the caller gets a copy. So it may be a part of the state
      * @throws RejectedException to refuse the command. Throw it before you change anything, since nothing is undone

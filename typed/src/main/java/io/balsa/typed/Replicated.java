@@ -40,6 +40,7 @@ public final class Replicated<S> implements AutoCloseable {
      * for a leader and for capacity, and can be interrupted.
      *
      * @throws RejectedException if the command has thrown one
+     * @throws CommandUndoneException if it has thrown anything else
      * @throws NotAppliedException if it was not applied and never will be, for example since it uses something that
      *     the group has not adopted yet
      * @throws OutcomeUnknownException if it may have been applied

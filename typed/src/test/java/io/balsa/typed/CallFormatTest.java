@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.internal.group.layer.Execution;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.testrules.TestSeeds;
 import io.balsa.typed.Shop.Add;
@@ -80,11 +81,13 @@ class CallFormatTest {
     }
 
     @Test
-    void aLoggedCommandThatThisBuildCannotReadHaltsInsteadOfBeingDropped() {
+    void aLoggedCommandThatThisBuildCannotReadIsReportedInsteadOfBeingDropped() {
         TypedState<Shop> state = TypedState.adopted(BUILD, new Shop());
 
-        assertThatThrownBy(() -> state.apply(HexFormat.of().parseHex(ADD + "a0")))
-                .hasMessageContaining("an item needs a name");
+        Execution execution = state.execute(HexFormat.of().parseHex(ADD + "a0"));
+
+        assertThat(execution.outcome()).isEqualTo(Execution.Outcome.UNREADABLE);
+        assertThat(execution.command()).contains("an item needs a name");
     }
 
     @Tag("random")

@@ -10,6 +10,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.state.AdoptionPlan;
 import io.balsa.typed.internal.state.BuildSchema;
+import io.balsa.typed.internal.state.CallFormat;
 import io.balsa.typed.internal.state.GroupSchema;
 import io.balsa.typed.internal.state.SchemaProgress;
 import io.balsa.typed.internal.state.TypedState;
@@ -185,6 +186,8 @@ final class SchemaAdopter implements AutoCloseable {
             noteObstacle(plan.base(), "it was rejected, probably for the size of the initial values: " + reason);
         } else if (response != null && !(response instanceof ClientResponse.Applied)) {
             return false;
+        } else if (response instanceof ClientResponse.Applied applied && applied.result().length > 0) {
+            noteObstacle(plan.base(), CallFormat.messageOf(applied.result()) + "; deploy a corrected build");
         } else if (plan.obstacle().isPresent()) {
             noteObstacle(progress.get().schema(), plan.obstacle().get());
         } else {

@@ -3,6 +3,7 @@ package io.balsa.typed.internal.state;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.client.Futures;
+import io.balsa.typed.CommandUndoneException;
 import io.balsa.typed.RejectedException;
 import io.balsa.typed.internal.base.MessageStreams;
 import io.balsa.typed.internal.base.NotInSchemaException;
@@ -31,6 +32,9 @@ import tools.jackson.core.JsonToken;
  * <p>A client can't know the format of its group, so a call of format 2 is one that format 1 can read too. Its array
  * has an indefinite length, by which its sender says that it has listed all fields of its classes, and that it reads
  * results of version 2. Those may refer to an object that they have already.
+ *
+ * <p>The result of a command that was undone is a rejection in an array of indefinite length. So a caller that does not
+ * know that outcome still learns that its command has had no effect.
  */
 public final class CallFormat {
     static final int VERSION = 1;
@@ -42,6 +46,9 @@ public final class CallFormat {
     private static final int REJECTED = 1;
     private static final int NOT_IN_SCHEMA = 2;
     private static final int RESULT_UNFIT = 3;
+
+    /** Each member keeps a response until its caller has it. */
+    private static final int MAX_CAUSE_CHARS = 2_000;
 
     private static final Codec TEXT = TypeWalk.codecOf(String.class);
 
@@ -174,6 +181,33 @@ public final class CallFormat {
         }
     }
 
+    /** Whether a response of {@link #respond} is no rejection. Its outcome is its third byte. */
+    static boolean isDone(byte[] response) {
+        return response[2] != REJECTED;
+    }
+
+    String nameOf(Object call) {
+        return typeOf(call).tag();
+    }
+
+    /** The response to a command that has thrown. */
+    static byte[] undone(String command, Throwable failure) {
+        String cause = failure.toString();
+        String message = command + " was undone, since it threw "
+                + (cause.length() > MAX_CAUSE_CHARS ? cause.substring(0, MAX_CAUSE_CHARS) + "…" : cause);
+        return MessageStreams.write(to -> {
+            to.writeStartArray().writeNumber(VERSION).writeNumber(REJECTED);
+            MessageWriter.write(to, message, TEXT, Kind.PLAIN);
+            to.writeEndArray();
+        });
+    }
+
+    /** The message in a response of {@link #undone}. */
+    public static String messageOf(byte[] undone) {
+        return (String) MessageStreams.read(undone, from -> readResponse(TEXT, MessageReader.ofResult(from, undone)))
+                .value();
+    }
+
     static byte[] notInSchema(NotInSchemaException cause) {
         return response(NOT_IN_SCHEMA, cause.getMessage());
     }
@@ -195,6 +229,7 @@ public final class CallFormat {
      * Decodes the response to a call.
      *
      * @throws RejectedException if the call has thrown one
+     * @throws CommandUndoneException if a command has thrown anything else
      * @throws NotAppliedException if the group's schema lacks something that the command uses
      * @throws OutcomeUnknownException if the command was applied, but its result is lost
      * @throws IllegalStateException if that happens to the result of a query
@@ -205,7 +240,7 @@ public final class CallFormat {
         CallType type = typeOf(call);
         Response decoded;
         try {
-            decoded = MessageStreams.read(response, from -> readResponse(type, MessageReader.ofResult(from, response)));
+            decoded = MessageStreams.read(response, from -> readResponse(type.result(), MessageReader.ofResult(from, response)));
         } catch (NotInSchemaException unknown) {
             throw lostResult(type, "this build does not know " + unknown.getMessage());
         } catch (RuntimeException unreadable) {
@@ -214,7 +249,10 @@ public final class CallFormat {
         Object value = decoded.value();
         return switch (decoded.outcome()) {
             case RETURNED -> (R) value;
-            case REJECTED -> throw new RejectedException((String) value);
+            case REJECTED ->
+                throw response[0] == INDEFINITE_ARRAY
+                        ? new CommandUndoneException(type.tag(), (String) value)
+                        : new RejectedException((String) value);
             case NOT_IN_SCHEMA ->
                 throw new NotAppliedException(value + " is not in the group's schema. It is retired, or it is new and"
                         + " must wait until all members run the same build; a member that is down delays that");
@@ -222,10 +260,10 @@ public final class CallFormat {
         };
     }
 
-    private static Response readResponse(CallType type, ValueReader in) {
+    private static Response readResponse(Codec result, ValueReader in) {
         readVersion(in, VERSION_WITH_REFERENCES);
         int outcome = in.next(JsonToken.VALUE_NUMBER_INT).getIntValue();
-        Object value = (outcome == RETURNED ? type.result() : TEXT).readNext(in);
+        Object value = (outcome == RETURNED ? result : TEXT).readNext(in);
         in.next(JsonToken.END_ARRAY);
         in.finish();
         return new Response(outcome, value);

@@ -37,7 +37,8 @@ final class TypedSnapshot {
     private static final byte[] MAGIC = "balsa-typed".getBytes(StandardCharsets.US_ASCII);
     private static final int LATEST_VERSION = 2;
 
-    private record Trial(BuildSchema<?> build, StateDigest original, long heapBytes) implements WrittenSnapshot {
+    private record Trial(BuildSchema<?> build, StateDigest original, Map<String, Long> checksums, long heapBytes)
+            implements WrittenSnapshot {
         @Override
         public void readBack(InputStream snapshot) throws IOException {
             Object copy = build.newState();
@@ -76,7 +77,7 @@ final class TypedSnapshot {
                 to.writeEndObject();
             }
             SnapshotWriter.Written written = SnapshotWriter.write(to, state, build.state(), progress.schema());
-            return new Trial(build, written.digest(), written.heapBytes());
+            return new Trial(build, written.digest(), checksums(build, progress.schema(), written.digest()), written.heapBytes());
         } catch (JacksonIOException failure) {
             throw failure.getCause();
         } catch (UnfitValueException unfit) {
@@ -152,6 +153,19 @@ final class TypedSnapshot {
             }
         }
         return new SchemaProgress(schema, defaults, 0, droppedIndex);
+    }
+
+    /**
+     * The parts of a digest on which all builds must agree. Another build may still write to what this one has retired,
+     * so a field that holds any of that is left out until the group has dropped it.
+     */
+    static Map<String, Long> checksums(BuildSchema<?> build, GroupSchema schema, StateDigest digest) {
+        Map<String, Long> parts = new HashMap<>(digest.fields());
+        if (!parts.keySet().removeAll(build.state().fieldsWithRetiredMembers(schema))) {
+            parts.put("objects that refer to each other", digest.linked());
+        }
+        parts.put("the schema", schema.fingerprint());
+        return parts;
     }
 
     /** Adds what a snapshot would hold to a digest. Equal states give equal records, in any build. */

@@ -1,6 +1,9 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.raft.internal.base.logging.Log;
+import io.balsa.raft.internal.group.layer.CommandThrewException;
+import io.balsa.raft.internal.group.layer.Execution;
+import io.balsa.raft.internal.group.layer.Execution.Outcome;
 import io.balsa.raft.internal.group.layer.LayeredState;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.group.layer.WrittenSnapshot;
@@ -10,6 +13,7 @@ import io.balsa.typed.Query;
 import io.balsa.typed.Timed;
 import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.base.UnfitValueException;
+import io.balsa.typed.internal.codec.ContentDigest;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -17,6 +21,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The application's object, with the schema that its group has adopted. It has the threading of any replicated state.
@@ -25,6 +30,7 @@ import java.util.function.Consumer;
  */
 public final class TypedState<S> implements LayeredState {
     private static final byte[] NO_RESULT = new byte[0];
+    private static final String ADOPTION = "the adoption of a schema";
 
     private final Log logger = Log.ofReplica(TypedState.class);
     private final BuildSchema<S> build;
@@ -86,34 +92,72 @@ public final class TypedState<S> implements LayeredState {
 
     @Override
     @SuppressWarnings("unchecked") // The schema has only commands for this state.
-    public byte[] apply(byte[] bytes) {
+    public Execution execute(byte[] bytes) {
         if (Adoption.isIn(bytes)) {
-            progress = nextAdoption().apply(Adoption.decode(bytes), index);
-            listener.accept(progress);
-            return NO_RESULT;
+            return adopt(Adoption.decode(bytes));
         }
         Command<? super S, ?> command;
         try {
             command =
                     (Command<? super S, ?>) build.format().decodeCommand(bytes, progress.schema(), progress.defaults());
         } catch (NotInSchemaException outside) {
-            return CallFormat.notInSchema(outside);
+            return new Execution(outside.getMessage(), Outcome.REFUSED, CallFormat.notInSchema(outside));
         } catch (RuntimeException failure) {
-            // This may depend on the build. As a rejection, it would drop an acknowledged command in a replay.
+            return unreadable(failure);
+        }
+        String name = build.format().nameOf(command);
+        byte[] response = undoably(name, () -> build.format().respond(bytes, command, () -> command.apply(value)));
+        return new Execution(name, CallFormat.isDone(response) ? Outcome.DONE : Outcome.REFUSED, response);
+    }
+
+    private Execution unreadable(RuntimeException failure) {
+        if (progress.schema().isEmpty() || failure.getCause() instanceof LinkageError) {
             throw new StateLayerException(
                     "this build can't read the command: " + failure.getMessage() + ". Start a build that accepts all"
                             + " commands of earlier ones. If the group had no typed state before, start its former"
                             + " state, and move that with Schema.importState",
                     failure);
         }
+        String name = "a command that this build can't read (" + failure.getMessage() + ")";
+        return new Execution(name, Outcome.UNREADABLE, CallFormat.undone("the command", failure));
+    }
+
+    private Execution adopt(Adoption adoption) {
+        GroupSchema before = progress.schema();
+        progress = undoably(ADOPTION, () -> nextAdoption().apply(adoption, index));
+        listener.accept(progress);
+        boolean isDone = progress.schema().fingerprint() != before.fingerprint();
+        return new Execution(ADOPTION, isDone ? Outcome.DONE : Outcome.REFUSED, NO_RESULT);
+    }
+
+    /** Runs the application's code. What depends on this member's heap or class path is no outcome of the command. */
+    static <R> R undoably(String name, Supplier<R> change) {
         try {
-            return build.format().respond(bytes, command, () -> command.apply(value));
-        } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError failure) {
+            return change.get();
+        } catch (LinkageError failure) {
             throw new StateLayerException(
-                    "the command " + command.getClass().getSimpleName() + " threw " + failure + ". Correct it so that"
-                            + " it returns, or throws a RejectedException, and start all members with it",
+                    name + " threw " + failure + ". Correct this member's class path or build, and start it again",
                     failure);
+        } catch (StateLayerException | CommandThrewException | OutOfMemoryError | InternalError explained) {
+            throw explained;
+        } catch (Throwable failure) {
+            throw new CommandThrewException(name, CallFormat.undone(name, failure), failure);
         }
+    }
+
+    @Override
+    public void skip(byte[] bytes) {
+        if (Adoption.isIn(bytes)) {
+            // Neither the former build nor a corrected one may meet it in a replay.
+            progress = new SchemaProgress(progress.schema(), progress.defaults(), index, index);
+            listener.accept(progress);
+        }
+    }
+
+    @Override
+    public Map<String, Long> checksums() {
+        return TypedSnapshot.checksums(
+                build, progress.schema(), ContentDigest.ofState(value, build.state(), progress.schema(), () -> {}));
     }
 
     @Override

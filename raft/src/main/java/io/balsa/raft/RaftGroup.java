@@ -575,6 +575,21 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
+         * Lets a typed state keep what this build computes from the log, although callers were told otherwise. It is
+         * the last way out if all members contradict their log, as after a crash and a deploy of changed commands.
+         * <b>Acknowledged outcomes are lost.</b> To keep them, start one member with the former build instead.
+         *
+         * <p>One member needs it, and the others then take its state. Later entries are still compared, so it does no
+         * harm to leave it set.
+         *
+         * @param throughIndex the index that the member's health names
+         */
+        public Builder<M> acceptChangedOutcomes(long throughIndex) {
+            description.accept(GroupLayout.ONLY_GROUP, throughIndex);
+            return this;
+        }
+
+        /**
          * Says that the continuations of your futures are usually quick. Answers that come on the node's own thread then complete their futures there,
          * between its other work. Default: other threads do that, and the change of thread takes time. So chains of commands run
          * faster with this setting, most of all together with {@link #quickState}.

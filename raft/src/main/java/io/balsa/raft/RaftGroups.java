@@ -352,6 +352,12 @@ public final class RaftGroups implements AutoCloseable {
             return this;
         }
 
+        /** Like {@link RaftGroup.Builder#acceptChangedOutcomes}, for one group. Call it once for each such group. */
+        public Builder acceptChangedOutcomes(String group, long throughIndex) {
+            description.accept(group, throughIndex);
+            return this;
+        }
+
         /**
          * Opens the log and the port that the groups share. With {@link #eachGroup}, it also starts the replicas of this host, and waits for that.
          *

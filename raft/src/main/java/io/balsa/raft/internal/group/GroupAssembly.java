@@ -1,10 +1,16 @@
 package io.balsa.raft.internal.group;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.assembly.OpenParts;
 import io.balsa.raft.internal.base.logging.FallibleTask;
+import io.balsa.raft.internal.client.ApplicationThreads;
+import io.balsa.raft.internal.client.Uninterrupted;
+import io.balsa.raft.internal.group.agreement.Agreement;
+import io.balsa.raft.internal.group.agreement.AtomicState;
+import io.balsa.raft.internal.group.agreement.GroupLeaders;
 import io.balsa.raft.internal.group.calls.GroupCalls;
 import io.balsa.raft.internal.group.calls.GroupPort;
 import io.balsa.raft.internal.group.layer.LayerMember;
@@ -29,6 +35,7 @@ import io.balsa.raft.internal.health.Activities;
 import io.balsa.raft.internal.health.Part;
 import io.balsa.raft.internal.health.Vitals;
 import io.balsa.raft.internal.node.RaftNode;
+import io.balsa.raft.internal.node.leadership.LeaderFence;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
 import io.balsa.raft.internal.port.ClientRequest;
 import io.balsa.raft.internal.port.RaftService;
@@ -118,7 +125,23 @@ public final class GroupAssembly<M> {
                 member, name, directory, description.node.encryption.current().isPresent());
         Optional<SnapshotTrials> trials = replica.layer()
                 .map(_ -> parts.keep("trials", new SnapshotTrials(tried, TrialBudget.OF_JVM, SystemClock.INSTANCE)));
-        this.machine = new GroupMachine(name, description, replica, queries, leaders, activities, verified, trials);
+        Optional<Agreement.Settings> agreement = replica.layer()
+                .map(layer -> new Agreement.Settings(
+                        name,
+                        layer.digestVersion(),
+                        description.acceptedIndexes.getOrDefault(group, 0L),
+                        index -> description.acceptance(group, index)));
+        this.machine = new GroupMachine(
+                name,
+                description,
+                replica,
+                queries,
+                leaders,
+                activities,
+                verified,
+                trials,
+                agreement,
+                SystemClock.INSTANCE::nanoTime);
         this.parts = parts;
         this.replica = replica;
     }
@@ -131,14 +154,14 @@ public final class GroupAssembly<M> {
     }
 
     private Optional<String> divergence() {
-        return verified.divergence()
+        return machine.divergence()
                 .filter(Divergence::isOutvoted)
                 .map(found -> name + " serves no reads, so read on another member: " + found.problem());
     }
 
     /** Present also if no state has a majority. */
     public Optional<String> divergenceProblem() {
-        return verified.divergence().map(found -> name + " has diverged: " + found.problem());
+        return machine.divergence().map(found -> name + " has diverged: " + found.problem());
     }
 
     /** Loads the state from its latest snapshot, as a node's start does, and closes it if it is on disk. */
@@ -219,14 +242,23 @@ public final class GroupAssembly<M> {
         Verifier verifier = parts.keep(
                 "verifier",
                 Verifier.start(node, verified, peers.transports().memberMessages(), group, new GroupMarkers(node)));
-        RaftService service = hosting.apply(verifier.before(node));
+        Optional<Agreement> agreement =
+                machine.atomicState().map(state -> agree(state, node, options, peers, heartbeats, reads));
+        UnaryOperator<RaftService> agreeing = next -> next == null
+                ? null
+                : agreement.map(present -> present.before(next)).orElse(next);
+        RaftService service = agreeing.apply(hosting.apply(verifier.before(node)));
         Optional<CommandValidation> validation = validationBefore(service, options);
         Optional<LayerMember> layered = replica.layer().map(layer -> begin(layer, node, peers));
-        node.followLeadership((bound, token) -> {
-            layered.ifPresent(member -> member.leadershipChanged(bound));
+        node.followLeadership((unchecked, token) -> {
+            boolean mayWork = agreement
+                    .map(present -> present.leadershipChanged(unchecked))
+                    .orElse(true);
+            layered.ifPresent(member -> member.leadershipChanged(unchecked));
+            RaftService bound = agreeing.apply(unchecked);
             // The calls come first, so that they know a token before a listener gets it.
             calls.leadershipChanged(validation.isPresent() ? validation.get().leadershipChanged(bound) : bound, token);
-            leaders.leadershipChanged(token);
+            leaders.leadershipChanged(mayWork ? token : LeaderFence.NONE);
         });
         if (description.validator.isEmpty()) {
             validation.ifPresent(
@@ -240,9 +272,15 @@ public final class GroupAssembly<M> {
                         new GroupQueries<>(
                                 validated, reads, queries, replica, options.maxCommandBytes(), port.timer()));
         // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
+        agreement.ifPresent(present -> parts.keep("last seal", () -> sealBeforeClose(present, node)));
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
-        GroupFacts facts = new GroupFacts(group, port.tls().context(), parts, port.monitor());
+        GroupFacts facts = new GroupFacts(
+                group,
+                port.tls().context(),
+                parts,
+                port.monitor(),
+                machine.atomicState().map(state -> state::undoneCommands));
         return new RunningMember<>(
                 name,
                 node,
@@ -258,6 +296,50 @@ public final class GroupAssembly<M> {
                     machine.closeWithin(new CloseBudget());
                     close.run();
                 });
+    }
+
+    private Agreement agree(
+            AtomicState state,
+            RaftNode node,
+            RaftOptions options,
+            GroupPeers peers,
+            Optional<HostHeartbeats.Replica> heartbeats,
+            FunctionReads<M> reads) {
+        reads.checkBeforeEach(() -> divergence().ifPresent(problem -> {
+            throw new NotAppliedException(problem);
+        }));
+        GroupLeaders others = new GroupLeaders(port.links(), peers.transports().memberMessages(), group);
+        Agreement agreement = Agreement.start(
+                new Agreement.Parts(
+                        node,
+                        options,
+                        port.timer(),
+                        ApplicationThreads.shared(),
+                        port.sealBudget(),
+                        others,
+                        () -> state.divergence().isPresent() || verified.isOutvoted(),
+                        () -> heartbeats.ifPresent(HostHeartbeats.Replica::disturb),
+                        verified::repaired),
+                state);
+        String task = "commands of " + group;
+        parts.keep("agreement", () -> {
+            others.close();
+            agreement.close();
+            port.monitor().services().unregister(FallibleTask.PREFIX + task);
+        });
+        port.monitor().watch(task, agreement);
+        others.onSealRequested(agreement::sealRequested);
+        return agreement;
+    }
+
+    /** A replica that is moved or deleted needs none, and a caller that is inside the state would wait for itself. */
+    private void sealBeforeClose(Agreement agreement, RaftNode node) {
+        machine.closeBudget().filter(_ -> !node.isStateHeldByCurrentThread()).ifPresent(budget -> {
+            CompletableFuture<Void> sealed = agreement.finish();
+            if (!sealed.isDone()) {
+                Uninterrupted.await(sealed, budget.remainingSealNanos());
+            }
+        });
     }
 
     private LayerMember begin(StateLayer layer, RaftNode node, GroupPeers peers) {

@@ -48,12 +48,14 @@ import io.balsa.raft.internal.port.MemoryShare;
 import io.balsa.raft.internal.port.storage.KnownMembers;
 import io.balsa.raft.internal.port.transport.Identification;
 import io.balsa.raft.internal.state.hosted.Checkpoints;
+import io.balsa.raft.internal.state.hosted.Divergence;
 import io.balsa.raft.internal.state.hosted.HostedMachine;
 import io.balsa.raft.internal.state.hosted.Hosting;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.StateMachine;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
@@ -220,10 +222,10 @@ final class NodeMachinery {
                 node.clock,
                 life,
                 membership,
-                () -> health.obstacle().orElseGet(missing::describe),
-                () -> vitals.lagProblem().isPresent(),
+                () -> health.divergence().or(health::obstacle).orElseGet(missing::describe),
+                () -> vitals.lagProblem().isPresent() || vitals.isOutvoted(),
                 admission::confirm,
-                health::divergence);
+                () -> health.divergence().filter(_ -> needsOperator(node.stateMachine)));
         membership.observe(driver.observed().configuration(), false);
         rivals = new Rivals(
                 node.id,
@@ -433,5 +435,11 @@ final class NodeMachinery {
             }
         }
         return addresses;
+    }
+
+    /** A member that repairs itself is worth waiting for. */
+    private static boolean needsOperator(StateMachine machine) {
+        return machine instanceof Divergence.Source source
+                && source.divergence().filter(found -> !found.repairsItself()).isPresent();
     }
 }

@@ -235,6 +235,16 @@ public final class RaftNode implements RaftService, HealthView.Node, AutoCloseab
         return requests.onExecutor(0, new ClientRequest.TransferLeadership(target));
     }
 
+    /** Runs an action between two entries, alone with the state. It may take long, and its failure halts the node. */
+    public void runOnState(Runnable action) {
+        machinery.applier.validate(action);
+    }
+
+    /** The writer of this node's snapshots, for the tasks of a layered state. Internal. */
+    public SnapshotWriter snapshotWriter() {
+        return machinery.snapshotWriter.orElseThrow();
+    }
+
     /** See {@link SnapshotWriter#compactThrough}. */
     public void compactThrough(long snapshotIndex, long compactedIndex) {
         machinery.snapshotWriter.ifPresent(

@@ -240,7 +240,8 @@ public final class CallFormat {
         CallType type = typeOf(call);
         Response decoded;
         try {
-            decoded = MessageStreams.read(response, from -> readResponse(type.result(), MessageReader.ofResult(from, response)));
+            decoded = MessageStreams.read(
+                    response, from -> readResponse(type.result(), MessageReader.ofResult(from, response)));
         } catch (NotInSchemaException unknown) {
             throw lostResult(type, "this build does not know " + unknown.getMessage());
         } catch (RuntimeException unreadable) {

@@ -77,7 +77,11 @@ final class TypedSnapshot {
                 to.writeEndObject();
             }
             SnapshotWriter.Written written = SnapshotWriter.write(to, state, build.state(), progress.schema());
-            return new Trial(build, written.digest(), checksums(build, progress.schema(), written.digest()), written.heapBytes());
+            return new Trial(
+                    build,
+                    written.digest(),
+                    checksums(build, progress.schema(), written.digest()),
+                    written.heapBytes());
         } catch (JacksonIOException failure) {
             throw failure.getCause();
         } catch (UnfitValueException unfit) {

@@ -117,10 +117,19 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
         if (sharing.mayShare(fresh, state)) {
             return false;
         }
+        startOver(fresh);
+        return true;
+    }
+
+    /** Like {@link #startOver()}, for a {@link #layer}, whose objects share nothing. */
+    public void startOverLayered() {
+        startOver(anotherState());
+    }
+
+    private void startOver(M fresh) {
         state = fresh;
         index = 0;
         timeMillis = 0;
-        return true;
     }
 
     @Override
@@ -135,10 +144,15 @@ public final class StateAdapter<M extends ReplicatedState> implements StateMachi
      * @param command a copy of the entry's payload, which the application may keep and change
      */
     public byte[] apply(LogEntry entry, byte[] command) {
+        advance(entry);
+        return entry.type() == EntryType.COMMAND ? state.apply(command) : EMPTY;
+    }
+
+    /** Gives the state the index and time of an entry. */
+    public void advance(LogEntry entry) {
         index = entry.index();
         timeMillis = entry.timeMillis();
         state.advance(index, timeMillis);
-        return entry.type() == EntryType.COMMAND ? state.apply(command) : EMPTY;
     }
 
     @Override

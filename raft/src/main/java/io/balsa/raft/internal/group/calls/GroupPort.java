@@ -8,6 +8,7 @@ import io.balsa.raft.internal.client.ApplicationThreads;
 import io.balsa.raft.internal.client.ThreadTimer;
 import io.balsa.raft.internal.client.Timer;
 import io.balsa.raft.internal.client.loop.Loop;
+import io.balsa.raft.internal.group.agreement.SealBudget;
 import io.balsa.raft.internal.group.reads.ConcurrentReads;
 import io.balsa.raft.internal.group.reads.FunctionReads;
 import io.balsa.raft.internal.group.settings.GroupSettings;
@@ -49,6 +50,7 @@ import java.util.function.Consumer;
  * @param batchesAnswers whether that executor may get the results of many reads as one task
  * @param states calls the states of the groups
  * @param closeBudget for the snapshots of all groups when their host closes
+ * @param sealBudget for the seals of all groups with a typed state
  * @param monitor which the owner of the connections starts and closes
  */
 public record GroupPort(
@@ -64,6 +66,7 @@ public record GroupPort(
         Timer timer,
         StateThreads states,
         CloseBudget closeBudget,
+        SealBudget sealBudget,
         HostMonitor monitor) {
     private static final FullHeap.Message CHECK_FAILED = new FullHeap.Message(
             Log.of(GroupPort.class), "a check of the groups at {} failed, and runs again in a second");
@@ -108,6 +111,7 @@ public record GroupPort(
                 parts.keep("timer", timer),
                 parts.keep("state threads", new StateThreads(description.id, timer)),
                 new CloseBudget(),
+                new SealBudget(),
                 new HostMonitor(
                         identity.nodeId(),
                         description.node.dataDirectory(),

@@ -13,7 +13,7 @@ public interface LayeredState extends ReplicatedState, Queryable, Verifiable {
     Object value();
 
     /**
-     * Applies a command.
+     * Applies a command, whose bytes it neither keeps nor changes.
      *
      * @throws CommandThrewException if the member must undo it. Any other exception halts the member
      */

@@ -46,6 +46,9 @@ public final class FunctionReads<M> {
 
     final int maxBatchSize;
 
+    /** Null if there is none. */
+    private volatile Runnable guard;
+
     /** The latest batch of each consistency, which the next read tries to join. */
     private final Map<ReadConsistency, AtomicReference<ReadBatch<M>>> latest = new EnumMap<>(ReadConsistency.class);
 
@@ -75,6 +78,25 @@ public final class FunctionReads<M> {
     }
 
     /**
+     * Sets a check that runs just before each function, and fails it by throwing. Call it before the first read. A read
+     * may have waited for the very entry which shows that the state is wrong.
+     */
+    public void checkBeforeEach(Runnable check) {
+        guard = check;
+    }
+
+    private <R> FunctionRead<M, R> readOf(Function<? super M, ? extends R> function) {
+        Runnable check = guard;
+        if (check == null) {
+            return new FunctionRead<>(function);
+        }
+        return new FunctionRead<>(current -> {
+            check.run();
+            return function.apply(current);
+        });
+    }
+
+    /**
      * Runs a function of the application, in a {@link ReadBatch}.
      *
      * @param minIndex what a session read must see; otherwise 0
@@ -82,7 +104,7 @@ public final class FunctionReads<M> {
      */
     public <R> CompletableFuture<R> read(
             ReadConsistency consistency, long minIndex, long timeoutNanos, Function<? super M, ? extends R> function) {
-        FunctionRead<M, R> read = new FunctionRead<>(function);
+        FunctionRead<M, R> read = readOf(function);
         long nowNanos = calls.nanoTime();
         AtomicReference<ReadBatch<M>> open = latest.get(Objects.requireNonNull(consistency, "consistency"));
         ReadBatch<M> batch = open.get();
@@ -107,7 +129,7 @@ public final class FunctionReads<M> {
             Function<? super M, ? extends R> function,
             ToIntFunction<R> bytes,
             Consumer<ClientResponse> onResponse) {
-        FunctionRead<M, R> read = new FunctionRead<>(function);
+        FunctionRead<M, R> read = readOf(function);
         long startNanos = calls.nanoTime();
         IntSupplier run = () -> {
             read.run(state.get());

@@ -9,12 +9,15 @@ import io.balsa.raft.internal.group.adapter.LastSnapshot;
 import io.balsa.raft.internal.group.adapter.StateAdapter;
 import io.balsa.raft.internal.group.adapter.UnreadableStateException;
 import io.balsa.raft.internal.group.adapter.WatchedInput;
+import io.balsa.raft.internal.group.agreement.Agreement;
+import io.balsa.raft.internal.group.agreement.AtomicState;
+import io.balsa.raft.internal.group.layer.CommandThrewException;
+import io.balsa.raft.internal.group.layer.LayeredState;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.group.settings.GroupSettings;
 import io.balsa.raft.internal.group.trial.SnapshotTrials;
 import io.balsa.raft.internal.group.verify.LocalReplica;
 import io.balsa.raft.internal.health.Activities;
-import io.balsa.raft.internal.port.SystemClock;
 import io.balsa.raft.internal.port.storage.LogStorage;
 import io.balsa.raft.internal.port.storage.NewerDataException;
 import io.balsa.raft.internal.port.storage.SnapshotStorage;
@@ -32,6 +35,7 @@ import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import java.io.ByteArrayInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -58,8 +62,13 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
     private final LeaderListeners listeners;
     private final LocalReplica verified;
 
-    /** Present if the replica has a layer. */
+    /** Present if the replica has a layer, except in a simulation. */
     private final Optional<SnapshotTrials> trials;
+
+    /** Null unless the replica has a layer. */
+    private final AtomicState atomic;
+
+    private final LongSupplier nanoTime;
 
     /** Completes when the application has executed a command of this generation. */
     public final CompletableFuture<Void> served = new CompletableFuture<>();
@@ -84,7 +93,12 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
     /** Set when the node is built. */
     private volatile BatchService batches;
 
-    /** @param name the member in messages */
+    /**
+     * Wraps a replica.
+     *
+     * @param name the member in messages
+     * @param agreement present if the replica has a layer
+     */
     public GroupMachine(
             String name,
             GroupSettings description,
@@ -93,7 +107,9 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
             LeaderListeners listeners,
             Activities activities,
             LocalReplica verified,
-            Optional<SnapshotTrials> trials) {
+            Optional<SnapshotTrials> trials,
+            Optional<Agreement.Settings> agreement,
+            LongSupplier nanoTime) {
         this.name = name;
         this.description = description;
         this.replica = replica;
@@ -105,7 +121,54 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         this.listeners = listeners;
         this.verified = verified;
         this.trials = trials;
-        this.isLoaded = replica.isLoaded();
+        this.nanoTime = nanoTime;
+        this.atomic = agreement
+                .map(settings -> new AtomicState(settings, new Layered(), nanoTime))
+                .orElse(null);
+        // A restored snapshot may have commands, whose outcomes this member must compare itself.
+        this.isLoaded = replica.isLoaded() && atomic == null;
+    }
+
+    /** This machine as its {@link AtomicState} rebuilds it. */
+    private final class Layered implements AtomicState.Machine {
+        private final StateAdapter<?> adapter = (StateAdapter<?>) machine;
+
+        @Override
+        public LayeredState state() {
+            return replica.layered();
+        }
+
+        @Override
+        public byte[] apply(LogEntry entry) {
+            return applyInMemory(entry);
+        }
+
+        @Override
+        public void advance(LogEntry entry) {
+            adapter.advance(entry);
+        }
+
+        @Override
+        public void restore(InputStream snapshot) throws IOException {
+            restoreInMemory(snapshot, false);
+        }
+
+        @Override
+        public void startOver() {
+            sessions.clear();
+            adapter.startOverLayered();
+        }
+
+        @Override
+        public void write(OutputStream output) throws IOException {
+            output.write(sessions.toBytes());
+            adapter.write(adapter.state(), new DataOutputStream(output));
+        }
+    }
+
+    /** Present if the replica has a layer. */
+    public Optional<AtomicState> atomicState() {
+        return Optional.ofNullable(atomic);
     }
 
     @Override
@@ -131,6 +194,7 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
     @Override
     public SnapshotStorage open(LogStorage log, SnapshotStorage snapshots) {
         storage = snapshots;
+        atomicState().ifPresent(state -> state.open(log, snapshots));
         return disk.map(store -> store.open(log, snapshots)).orElse(snapshots);
     }
 
@@ -162,7 +226,9 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public Optional<Divergence> divergence() {
-        return verified.divergence();
+        Optional<Divergence> ofVerification = verified.divergence();
+        Optional<Divergence> ofMarkers = atomic == null ? Optional.empty() : atomic.divergence();
+        return ofMarkers.isPresent() ? ofMarkers : ofVerification;
     }
 
     @Override
@@ -187,12 +253,33 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         closeBudget = Optional.of(budget);
     }
 
+    /** Empty unless the application closes this member. */
+    public Optional<CloseBudget> closeBudget() {
+        return closeBudget;
+    }
+
+    @Override
+    public boolean wantsSnapshot() {
+        return atomic != null && atomic.takeWishForSnapshot();
+    }
+
+    @Override
+    public boolean allowsSnapshot() {
+        // A replay repeats a failed trial at its own entry.
+        return atomic == null
+                || (!atomic.isAhead()
+                        && (!atomic.keepsWayBack()
+                                || (atomic.divergence().isEmpty()
+                                        && snapshotDueIndex().equals(Optional.of(appliedIndex)))));
+    }
+
     @Override
     public Optional<CloseBudget> beginLastSnapshot(long snapshotIndex) {
         // A replay may still correct a state that has diverged.
         Optional<CloseBudget> budget = closeBudget.filter(any -> snapshotsOnClose()
                 && commandIndex > snapshotIndex
-                && divergence().isEmpty());
+                && divergence().isEmpty()
+                && (atomic == null || !atomic.keepsWayBack()));
         if (budget.isPresent()) {
             cutsLast = true;
         }
@@ -270,6 +357,8 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
             input.transferTo(OutputStream.nullOutputStream());
         } else if (isOnDisk()) {
             restoreState(input, false);
+        } else if (atomic != null) {
+            atomic.restore(source.get(), input);
         } else {
             try {
                 restoreInMemory(input, true);
@@ -309,15 +398,22 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public byte[] apply(LogEntry entry) {
-        byte[] response = disk.isPresent() ? machine.apply(entry) : applyInMemory(entry);
+        byte[] response;
+        if (disk.isPresent()) {
+            response = machine.apply(entry);
+        } else {
+            response = atomic == null ? applyInMemory(entry) : atomic.apply(entry);
+            if (atomic == null || !atomic.isAhead()) {
+                verified.applied(entry);
+            }
+        }
         noteApplied(entry, response);
         return response;
     }
 
     private byte[] applyInMemory(LogEntry entry) {
         GroupSessions.Step step = sessions.take(entry);
-        byte[] response = sessions.respond(step, execute(step.entry(), SessionCommand.isIn(entry.payload())));
-        verified.applied(entry);
+        byte[] response = sessions.respond(step, execute(entry, step.entry()));
         appliedIndex = entry.index();
         if (step.entry().type() == EntryType.COMMAND) {
             commandIndex = appliedIndex;
@@ -325,13 +421,16 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         return response;
     }
 
-    /** @param isCopy whether the command was copied out of a session's envelope */
-    private byte[] execute(LogEntry entry, boolean isCopy) {
+    /** Gives the state an entry, which has a copy of its command if the logged one has a session's envelope. */
+    private byte[] execute(LogEntry logged, LogEntry entry) {
         try {
-            return isCopy && machine instanceof StateAdapter<?> state
+            if (atomic != null) {
+                return atomic.execute(logged, entry);
+            }
+            return SessionCommand.isIn(logged.payload()) && machine instanceof StateAdapter<?> state
                     ? state.apply(entry, entry.payload())
                     : machine.apply(entry);
-        } catch (OutOfMemoryError failure) {
+        } catch (OutOfMemoryError | CommandThrewException failure) {
             throw failure;
         } catch (RuntimeException | Error failure) {
             throw new CommandFailedException(describe(entry, failure), failure);
@@ -344,11 +443,13 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
         if (failure instanceof StateLayerException) {
             return state + " failed at index " + entry.index() + ": " + failure.getMessage();
         }
-        return entry.type() == EntryType.COMMAND
+        // A layer undoes or explains what its commands throw, which leaves the time.
+        return entry.type() == EntryType.COMMAND && atomic == null
                 ? state + " failed on the command at index " + entry.index() + ", of " + entry.payload().length
                         + " bytes, with " + failure
                         + ". Correct it so that it returns a result for this command, and start all members with it"
-                : state + " failed at index " + entry.index() + ", without a command, with " + failure
+                : state + " failed at index " + entry.index()
+                        + (atomic == null ? ", without a command, with " : ", in advance, with ") + failure
                         + ". Correct it, and start all members with it";
     }
 
@@ -399,7 +500,7 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
             unwritten.transferTo(target.output());
             return target.output();
         };
-        Supplier<Snapshot> cut = trials.isPresent()
+        Supplier<Snapshot> cut = atomic != null
                 ? () -> cutLayered(state, afterSessions, target, ofSessions.length + StateAdapter.HEADER_BYTES)
                 : () -> state.cutSnapshot(afterSessions, target, cutsLast);
         return new WithSessions(unwritten, cut(cut));
@@ -407,16 +508,16 @@ public final class GroupMachine implements HostedMachine, Divergence.Source {
 
     /** @param offset where the layer's bytes begin in the snapshot */
     private Snapshot cutLayered(StateAdapter<?> state, SpillingOutput.Disk disk, SnapshotTarget target, long offset) {
-        SnapshotTrials checks = trials.orElseThrow();
-        Optional<IOException> rejection = checks.backoff();
+        Optional<IOException> rejection = trials.flatMap(SnapshotTrials::backoff);
         if (rejection.isPresent()) {
             return HeldSnapshot.failed(appliedIndex, SpillingOutput.onlySmall(), rejection.get());
         }
-        long beganNanos = SystemClock.INSTANCE.nanoTime();
+        long beganNanos = nanoTime.getAsLong();
         return state.cutLayered(disk, target, written -> {
-            var cut = new SnapshotTrials.Cut(
-                    written, appliedIndex, offset, SystemClock.INSTANCE.nanoTime() - beganNanos, this::closeNanos);
-            target.checkBeforePublishing(() -> checks.check(cut, target));
+            long nanos = nanoTime.getAsLong() - beganNanos;
+            atomic.cut(written, nanos);
+            var cut = new SnapshotTrials.Cut(written, appliedIndex, offset, nanos, this::closeNanos);
+            trials.ifPresent(checks -> target.checkBeforePublishing(() -> checks.check(cut, target)));
         });
     }
 

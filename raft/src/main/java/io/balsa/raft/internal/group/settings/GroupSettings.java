@@ -22,6 +22,7 @@ import io.balsa.raft.internal.storage.log.LogKinds;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.StorageException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,9 @@ public abstract class GroupSettings {
     /** Gets the name of the group and a command. */
     public Optional<BiConsumer<String, byte[]>> validator = Optional.empty();
 
+    /** By the name of a group: up to which index a typed state keeps the outcomes of this build. */
+    public final Map<String, Long> acceptedIndexes = new HashMap<>();
+
     public Optional<Executor> executor = Optional.empty();
     public UnaryOperator<RaftOptions.Builder> options = UnaryOperator.identity();
 
@@ -60,6 +64,19 @@ public abstract class GroupSettings {
 
     /** This node's member of a group, in messages. */
     public abstract String nameOf(String group);
+
+    /** The call of the builder that accepts the changed outcomes of a group up to an index. */
+    public String acceptance(String group, long index) {
+        return "acceptChangedOutcomes(\"" + group + "\", " + index + ")";
+    }
+
+    /** Notes that call. */
+    public void accept(String group, long throughIndex) {
+        if (throughIndex < 0) {
+            throw new IllegalArgumentException("the index of accepted outcomes must not be negative: " + throughIndex);
+        }
+        acceptedIndexes.put(Objects.requireNonNull(group, "group"), throughIndex);
+    }
 
     /** What to do if the data of a member is corrupt. */
     public abstract String wayOut();

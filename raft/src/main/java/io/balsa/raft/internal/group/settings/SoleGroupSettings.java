@@ -26,6 +26,11 @@ public final class SoleGroupSettings extends GroupSettings {
     }
 
     @Override
+    public String acceptance(String group, long index) {
+        return "acceptChangedOutcomes(" + index + ")";
+    }
+
+    @Override
     public String wayOut() {
         return "move this member's data directory aside, and start it again"
                 + (node.restoresLost ? "" : "; awaitReady then says how it rejoins");

@@ -195,11 +195,23 @@ public final class LocalReplica implements Divergence.Source {
                     .filter(member -> member.id().equals(self))
                     .forEach(own -> judge(own, result.index()));
             divergence.ifPresent(any -> onDivergence.run());
-            WRITER.remove(write);
-            write = new FutureTask<>(() -> save(round), null);
-            WRITER.execute(write);
+            saveLater(round);
         }
         return savedRound == round;
+    }
+
+    /** Forgets the last verdict, since the leader's state has replaced this one. */
+    public synchronized void repaired() {
+        if (!isClosed && divergence.isPresent()) {
+            divergence = Optional.empty();
+            saveLater(judgedRound);
+        }
+    }
+
+    private void saveLater(long round) {
+        WRITER.remove(write);
+        write = new FutureTask<>(() -> save(round), null);
+        WRITER.execute(write);
     }
 
     /** Whether this member's state differs from that of a majority. */

@@ -72,6 +72,9 @@ final class AppliedState {
         this.activities = activities;
         this.appliedNanos = clock.nanoTime();
         this.nextDeadlineMillis = stateMachine.nextDeadlineMillis();
+        if (hosted != null) {
+            snapshots.onlyIf(hosted::allowsSnapshot);
+        }
         tellMembers();
     }
 
@@ -204,6 +207,9 @@ final class AppliedState {
             reads.answerReplied();
             reads.serveReached();
             snapshots.applied(entry);
+            if (hosted != null && hosted.wantsSnapshot()) {
+                snapshots.request();
+            }
             tellProgress(entry);
             proposals.tellIfMany();
             count++;

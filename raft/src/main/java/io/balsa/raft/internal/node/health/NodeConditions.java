@@ -56,9 +56,7 @@ public final class NodeConditions implements Vitals.Conditions {
     @Override
     public List<Health.Finding> findings() {
         List<Health.Finding> found = new ArrayList<>();
-        divergence()
-                .ifPresent(differs -> found.add(
-                        Part.DIGEST.finding(node.id(), true, "has failed a verification: " + differs.problem())));
+        divergence().ifPresent(differs -> found.add(Part.DIGEST.finding(node.id(), true, differs.finding())));
         checkpoints()
                 .flatMap(Checkpoints::checkpointProblem)
                 .ifPresent(problem -> found.add(Part.CHECKPOINT.finding(node.id(), true, "has a problem: " + problem)));

@@ -110,8 +110,9 @@ public final class Readiness {
         while (clock.nanoTime() - askedNanos < patienceNanos) {
             try {
                 return question.get(LOOK_NANOS, TimeUnit.NANOSECONDS) instanceof ClientResponse.Answer
-                        // Only now does the node know the current members.
-                        && membership.obstacleToRollout().isEmpty();
+                        // Only now does the node know the current members, and whether its state differs.
+                        && membership.obstacleToRollout().isEmpty()
+                        && !lags.getAsBoolean();
             } catch (TimeoutException e) {
                 requireTakingPart();
             } catch (ExecutionException e) {

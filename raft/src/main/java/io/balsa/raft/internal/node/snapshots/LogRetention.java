@@ -89,6 +89,18 @@ public final class LogRetention {
         return CompactionRules.isDue(policy, bytes + uncompactedBytes, entries + uncompactedEntries, snapshotBytes);
     }
 
+    /** The size of the latest snapshot; 0 without one. */
+    public long snapshotBytes() {
+        return snapshotBytes;
+    }
+
+    /** Whether a tenth more log would make a snapshot due. */
+    public boolean isNearlyDue() {
+        long bytes = log.sizeInBytes(snapshotIndex + 1, Long.MAX_VALUE);
+        long entries = Math.max(0, log.lastIndex() - snapshotIndex);
+        return isDue(bytes + bytes / 10, entries + entries / 10) || isCostly(bytes + bytes / 10, entries);
+    }
+
     /** Whether the log costs more than a snapshot, and a snapshot would delete much of it. */
     boolean isCostly(long bytes, long entries) {
         return entries >= policy.keptEntries() ? bytes >= snapshots.costlyLogBytes() : bytes >= intervalBytes();

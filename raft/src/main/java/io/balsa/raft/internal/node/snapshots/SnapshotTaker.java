@@ -11,6 +11,7 @@ import io.balsa.raft.port.StateMachine;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides after each applied entry whether a snapshot is due, and knows its metadata: the last applied entry and the configuration at that
@@ -60,6 +61,7 @@ public final class SnapshotTaker {
     private boolean isOwed;
 
     private int cancelsInARow;
+    private BooleanSupplier isAllowed = () -> true;
 
     /** See {@link #requestAt}; the largest value once such a snapshot was cut. */
     private long dueIndex = Long.MAX_VALUE;
@@ -79,6 +81,11 @@ public final class SnapshotTaker {
     /** The members at the last applied entry. */
     public Configuration configuration() {
         return configuration;
+    }
+
+    /** Postpones each snapshot until a condition holds. */
+    public void onlyIf(BooleanSupplier condition) {
+        isAllowed = condition;
     }
 
     public void forgetInitialMembers() {
@@ -171,7 +178,7 @@ public final class SnapshotTaker {
     /** Makes a snapshot due, unless one is being written or the last attempt failed a moment ago. */
     private void becomeDue() {
         mayTakeLong = !lastWasQuick || entries > MAX_ENTRIES_SINCE_QUICK;
-        due = (applied != null || restored != null) && writer.orElseThrow().isReady();
+        due = (applied != null || restored != null) && writer.orElseThrow().isReady() && isAllowed.getAsBoolean();
     }
 
     /** Whether a snapshot must be cut before the next entry is applied. From any thread. */

@@ -137,6 +137,14 @@ public final class SnapshotWriter implements Task {
                 .ifPresent(this::deleteLog));
     }
 
+    /** Notes a snapshot of applied entries that another task has put into the storage. It may block on the disk. */
+    public void notePublished(SnapshotMetadata metadata) {
+        retention.snapshotChanged();
+        deleteLog(new Input.SnapshotTaken(metadata, retention.firstIndexToKeep(metadata.index()), true));
+        storage.deleteOlder();
+        settleRequests();
+    }
+
     /** The snapshot on close may have satisfied the request, and that one may be unchecked. */
     private void deleteLog(Input.SnapshotTaken deletion) {
         if (!isLast) {

@@ -49,6 +49,16 @@ public interface SnapshotStorage extends AutoCloseable {
     Writing write(SnapshotMetadata metadata);
 
     /**
+     * Starts to write the state that a repair is about to replace. {@link Writing#publish} keeps it for the operator,
+     * in place of the former such state. It never becomes a snapshot of this storage.
+     *
+     * @return empty if nothing outlasts the process
+     */
+    default Optional<Writing> writeBeforeRepair(SnapshotMetadata metadata) {
+        return Optional.empty();
+    }
+
+    /**
      * Starts or resumes to receive a snapshot of another server. Bytes from an earlier attempt at the same snapshot are used
      * again. Any other unfinished snapshot is deleted.
      */

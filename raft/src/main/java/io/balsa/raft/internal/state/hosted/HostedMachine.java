@@ -56,6 +56,16 @@ public interface HostedMachine extends StateMachine {
         return cutSnapshot();
     }
 
+    /** Whether the entry that was just applied asks for a snapshot. Asked once after each. */
+    default boolean wantsSnapshot() {
+        return false;
+    }
+
+    /** False while a snapshot might keep effects that the callers of its commands were not told. */
+    default boolean allowsSnapshot() {
+        return true;
+    }
+
     /** An entry at which a snapshot is due whatever the policy says. Asked once, at the start. */
     default Optional<Long> snapshotDueIndex() {
         return Optional.empty();

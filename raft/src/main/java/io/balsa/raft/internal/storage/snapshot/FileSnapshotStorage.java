@@ -222,6 +222,20 @@ public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask 
         return new FileSnapshotWriting(this, metadata, SnapshotFiles.writing(directory, metadata), syncer, encryption);
     }
 
+    @Override
+    public Optional<Writing> writeBeforeRepair(SnapshotMetadata metadata) {
+        Path file = directory.resolve(SnapshotFiles.BEFORE_REPAIR + SnapshotFiles.WRITING_SUFFIX);
+        return Optional.of(new FileSnapshotWriting(this, metadata, file, syncer, encryption) {
+            @Override
+            public SnapshotDescription publish() throws IOException {
+                SnapshotDescription description = finish();
+                PlatformFiles.rename(file, directory.resolve(SnapshotFiles.BEFORE_REPAIR));
+                syncer.forceDirectory(directory);
+                return description;
+            }
+        });
+    }
+
     /** Gives a complete and durable file the name of a snapshot. */
     synchronized void publish(Path file, SnapshotDescription description) {
         Path published = SnapshotFiles.published(directory, description.metadata());

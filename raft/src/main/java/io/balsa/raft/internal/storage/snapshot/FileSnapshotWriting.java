@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Writes a snapshot of this server's state to a file. */
-final class FileSnapshotWriting implements SnapshotStorage.Writing {
+class FileSnapshotWriting implements SnapshotStorage.Writing {
     private final FileSnapshotStorage storage;
     private final SnapshotMetadata metadata;
     private final Path file;
@@ -54,9 +54,7 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
 
     @Override
     public SnapshotDescription publish() throws IOException {
-        SnapshotDescription description = encoder.finish();
-        output.sync();
-        output.close();
+        SnapshotDescription description = finish();
         if (storage.isNewest(metadata)) {
             storage.publish(file, description);
             ended = true;
@@ -73,10 +71,15 @@ final class FileSnapshotWriting implements SnapshotStorage.Writing {
 
     @Override
     public SnapshotStorage.Source openUnpublished() throws IOException {
+        return storage.openUnpublished(file, finish());
+    }
+
+    /** Completes the file, and makes it durable. */
+    final SnapshotDescription finish() throws IOException {
         SnapshotDescription description = encoder.finish();
         output.sync();
         output.close();
-        return storage.openUnpublished(file, description);
+        return description;
     }
 
     @Override

@@ -26,13 +26,15 @@ import java.util.TreeMap;
  *
  * <p>A complete snapshot is named {@code <index>-<term>.snapshot}. The suffix {@code .writing} means incomplete, {@code
  * .damaged-<n>} damaged, and {@code .unreadable} that the application could not read it. {@code incoming.part} is the
- * received part of another server's snapshot, and {@code incoming.description} describes that snapshot.
+ * received part of another server's snapshot, and {@code incoming.description} describes that snapshot. {@code
+ * before-repair.snapshot-kept} has the state that the last repair has replaced.
  */
 public final class SnapshotFiles {
     public static final String SUFFIX = ".snapshot";
     static final String WRITING_SUFFIX = ".writing";
     static final String DAMAGED_INFIX = ".damaged-";
     static final String UNREADABLE_SUFFIX = ".unreadable";
+    static final String BEFORE_REPAIR = "before-repair" + SUFFIX + "-kept";
     static final String INCOMING_PART = "incoming.part";
     static final String INCOMING_DESCRIPTION = "incoming.description";
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class GroupPortTest {
     private static Loop.Alarms batchAlarms(Executor answers, Timer timer) {
-        return new GroupPort("n1:7101", null, null, null, null, null, null, answers, true, timer, null, null, null)
+        return new GroupPort(
+                        "n1:7101", null, null, null, null, null, null, answers, true, timer, null, null, null, null)
                 .batchAlarms()
                 .orElseThrow();
     }
@@ -47,7 +48,7 @@ class GroupPortTest {
     void aCheckRunsEachSecondEvenAfterItHasFailed() {
         FakeTimer timer = new FakeTimer();
         AtomicInteger runs = new AtomicInteger();
-        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null, null)
+        new GroupPort("n1:7101", null, null, null, null, null, null, null, false, timer, null, null, null, null)
                 .eachSecond(() -> {
                     if (runs.incrementAndGet() == 1) {
                         throw new OutOfMemoryError("simulated");

@@ -1,7 +1,7 @@
 package io.balsa.typed;
 
 /**
- * A {@link Command} has thrown an exception, and the group has undone all that it changed. That is a bug in the command,
+ * A {@link Command} has thrown an exception, and the group has undone all its changes. That is a bug in the command,
  * so sending it again would fail again. The message names the exception, and each member logs its stack trace.
  */
 public final class CommandUndoneException extends RuntimeException {

@@ -243,7 +243,7 @@ final class Ledger {
         }
     }
 
-    /** No receipt will come for the unreadable commands. Their leader has validated them, so they may have succeeded. */
+    /** No receipt will come for the unreadable commands. A leader has validated them, so they may have succeeded. */
     synchronized void giveUpUnreadable() {
         for (int left = hasUnreadable() ? unconfirmed.size() : 0; left > 0; left--) {
             Ran own = unconfirmed.removeFirst();

@@ -71,7 +71,7 @@ class ExamplesIT {
     }
 
     @Test
-    void aLedgerKeepsItsBalancesThroughAKillAndAnUpgrade() throws Exception {
+    void aLedgerKeepsItsBalancesThroughABugAKillAndAMigration() throws Exception {
         start("ledger");
         List<ProcessHandle> members = awaitInstances();
 
@@ -81,10 +81,13 @@ class ExamplesIT {
         assertThat(lines)
                 .anyMatch(line -> line.matches("kill -9 of n\\d, the leader"))
                 .containsSubsequence(
+                        "the group has undone that Transfer, and serves on",
                         "0 of 3 members run build 2: ChargeFee is refused",
                         "1 of 3 members run build 2: ChargeFee is refused",
                         "2 of 3 members run build 2: ChargeFee is refused",
-                        "3 of 3 members run build 2: ChargeFee is applied")
+                        "2 of 3 members run build 2: a large transfer is applied",
+                        "3 of 3 members run build 2: ChargeFee is applied",
+                        "3 of 3 members run build 2: a large transfer is rejected")
                 .allMatch(line -> line.length() <= WIDTH);
         assertThat(lines)
                 .filteredOn(line -> line.matches("n\\d has +\\{.*}, fees 25"))

@@ -11,7 +11,7 @@ package io.balsa.typed;
 public interface Command<S, R> {
     /**
      * Changes the state. It must be deterministic, so it may not use a clock, random numbers, the order of a {@code
-     * HashMap}, files or other services. To change what a command does, use a migration.
+     * HashMap}, files or other services. To change what a command does, use a {@link Migration}.
      *
      * <p>If it throws, the group undoes it, and its caller gets a {@link CommandUndoneException}. That costs a restore
      * of the whole state. An {@link OutOfMemoryError} or a {@link LinkageError} halts the member.

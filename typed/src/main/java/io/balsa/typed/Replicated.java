@@ -96,7 +96,7 @@ public final class Replicated<S> implements AutoCloseable {
 
     /**
      * How this build's schema differs from the group's, as far as this member has applied the log. An upgrade is
-     * finished when no member lists a field or a removal. New commands are listed until their first use.
+     * finished when no member lists a field, a migration or a removal. New commands are listed until their first use.
      *
      * @return lines such as {@code + Accounts.fees: long}, or {@code - Close returns Void} for something retired
      */

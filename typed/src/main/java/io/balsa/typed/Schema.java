@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * The class of a replicated state, with its commands and queries. Immutable, so members, clients and tests can share
- * one.
+ * The class of a replicated state, with its commands, queries and migrations. Immutable, so members, clients and tests
+ * can share one.
  *
  * {@snippet :
  * try (Replicated<Accounts> bank = Schema.of(Accounts::new, Op.class).start(member)) {
@@ -33,7 +33,8 @@ import java.util.function.Supplier;
  * without parameters. A snapshot has all fields that are neither static nor transient.
  *
  * <p>A later build may add fields, commands, record components and constants. The group adopts them once all members
- * run that build. See {@link StoredAs} for renaming, {@link Retired} for removing, and docs/reference/typed-states.md.
+ * run that build. See {@link StoredAs} for renaming, {@link Retired} for removing, {@link Migration} for changing data
+ * or rules, and docs/reference/typed-states.md.
  *
  * @param <S> the class of the state
  */
@@ -54,7 +55,8 @@ public final class Schema<S> {
      * Describes a state.
      *
      * @param newState returns a new state at each call, such as {@code Accounts::new}
-     * @param calls records that implement {@link Command} or {@link Query}, or sealed interfaces of such records
+     * @param calls records that implement {@link Command} or {@link Query}, or sealed interfaces of such records;
+     *     and each {@link Migration}, in the order in which they run
      * @throws IllegalArgumentException if a type would not come back from a snapshot exactly; the message names each
      *     such field
      */
@@ -124,6 +126,8 @@ public final class Schema<S> {
      * {@link RaftGroup.Builder#importState} does. This is also how a state with {@code byte[]} commands becomes a typed
      * one. The group's time begins at 0, so give a {@link Timed} state to {@link #importState(RaftGroup.Builder,
      * Object, Duration)}.
+     *
+     * <p>No {@link Migration} of this schema runs on the object, so fill it as they would have left it.
      *
      * @param member has all settings but the state. Pass it to {@link #start(RaftGroup.Builder)} afterwards
      */

@@ -32,6 +32,14 @@ class StoredFormatsTest {
                     + "c894277fa0f469821a4739c62aa3728139d5a01fce3494d1e5e9621338d5a0ab495805f5bf728d9dc8dab22887d23ac3"
                     + "2ab356239826885185cfb19af63e8ec2cf39bf274c5c6b5ac6620cd51d06cf088634ab46c81ad0c9b9610123e9666cc9"
                     + "f06c5dab5c0387a5438cca616e5da182e3b60e03de7f03c8718c12";
+    private static final String MIGRATING_ADOPTION =
+"8201f6789c5590b14ec33010865fa30209ddc088323046a14329484854a0c286182ec9353571ecd477a1c9c89374e13d"
++ "78065e80e7602b76d242592cfbbfcfffdd7f1f798a4cc797df9fefe9dbd79ab432c41b9e58747994d9c608c7a08c3c3d"
++ "b7a341d428c412c3ad624966e8ca717b3a542afff0f40cebe4419c32c5d901345e0f50ed5446314c5431a54c55a897d7"
++ "1a8b687e355d050e6a72951286a0fe571ea915b9b72ce0481a671826d66a425307312aa98b61e8fbda0bbb71fe4618b8"
++ "c6344c791faa3d0a9e11fa3477b5286b50273786058d8c577d49fcb1772d338d1c9afa18ed68615d8502e76017205d4d"
++ "39f87f7e33ab4a150e8319cca90fdb9e5897930be0c19ee002d20e96c8cbd251e60908d3edefa1f9f6e5d78a37c5ce6c"
++ "bbfd018c38a568";
     private static final String SNAPSHOT =
             "62616c73612d7479706564019f73426f6172642e636f756e74733a20696e745b5d7818426f6172642e6c61746573743a"
                     + "204c6973743c4d61726b3e7824426f6172642e6d61726b733a204d61703c537472696e672c204c6973743c4d61726b3e"
@@ -50,8 +58,8 @@ class StoredFormatsTest {
                     + "20696e74781a546578742e61743a204f7074696f6e616c3c496e7374616e743e71546578742e746578743a2053747269"
                     + "6e676b636c61737320426f6172647818666f726d61742032206f6620747970656420737461746573781e6f7264657220"
                     + "6f6620426f6172642e6d61726b73203d20627920686173686b7265636f726420506f73746b7265636f72642054657874"
-                    + "ff00bfff9f9f020102ff9f018264466c6167635245448264546578749f9f820506ff626869ffff9f13616102ff820242"
-                    + "0096ff";
+                    + "ff00bfff9fff9f9f020102ff9f018264466c6167635245448264546578749f9f820506ff626869ffff9f13616102ff82"
+                    + "02420096ff";
 
     sealed interface Mark {}
 
@@ -113,6 +121,26 @@ class StoredFormatsTest {
 
         assertThat(board.marks.get("a")).isEqualTo(POST.marks()).isSameAs(board.latest);
         assertThat(board.price).hasToString("1.50");
+    }
+
+    record Reprice() implements Migration<Board> {
+        @Override
+        public void apply(Board board) {
+            board.price = board.price.add(BigDecimal.ONE);
+        }
+    }
+
+    @Test
+    void aMigrationInTheLogRunsAndTheSnapshotHasItsName() {
+        HexFormat hex = HexFormat.of();
+        Schema<Board> migrating = Schema.of(Board::new, Post.class, Reprice.class);
+        TypedState<Board> state = Snapshots.restored(migrating, hex.parseHex(SNAPSHOT));
+
+        state.apply(hex.parseHex(MIGRATING_ADOPTION));
+
+        assertThat(state.value().price).hasToString("2.50");
+        // The empty map of defaults, and then the array with that name.
+        assertThat(hex.formatHex(Snapshots.write(state))).contains("bfff9f6752657072696365ff");
     }
 
     @Test

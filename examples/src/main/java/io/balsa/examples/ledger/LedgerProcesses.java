@@ -2,6 +2,8 @@ package io.balsa.examples.ledger;
 
 import io.balsa.examples.Sandbox;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,9 +32,12 @@ final class LedgerProcesses {
         List<String> arguments =
                 new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), build.getName(), name));
         arguments.addAll(addresses);
-        processes.put(
-                name,
-                sandbox.startJava(new ProcessBuilder().redirectError(ProcessBuilder.Redirect.INHERIT), arguments));
+        processes.put(name, sandbox.startJava(new ProcessBuilder().redirectError(logOf(name).toFile()), arguments));
+    }
+
+    /** Each member logs the stack trace of a command that throws, which would bury the example's own output. */
+    private Path logOf(String name) {
+        return sandbox.directory().resolve(name + ".log");
     }
 
     /** Ends a member as {@code kill -9} does. */
@@ -57,7 +62,7 @@ final class LedgerProcesses {
         }
         String response = process.inputReader().readLine();
         if (response == null) {
-            throw new IOException(name + " has exited");
+            throw new IOException(name + " has exited. Its log:\n" + Files.readString(logOf(name)));
         }
         return response;
     }

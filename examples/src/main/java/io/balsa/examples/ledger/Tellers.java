@@ -4,6 +4,7 @@ import io.balsa.examples.ledger.v1.Ledger;
 import io.balsa.examples.ledger.v1.Ledger.Deposit;
 import io.balsa.examples.ledger.v1.Ledger.Transfer;
 import io.balsa.raft.RaftGroupClient;
+import io.balsa.typed.RejectedException;
 import io.balsa.typed.ReplicatedClient;
 import java.util.List;
 import java.util.Map;
@@ -49,16 +50,25 @@ final class Tellers implements AutoCloseable {
         var random = ThreadLocalRandom.current();
         try {
             while (!isClosed) {
-                var transfer = new Transfer(
+                transfer(new Transfer(
                         ACCOUNTS.get(random.nextInt(ACCOUNTS.size())),
                         ACCOUNTS.get(random.nextInt(ACCOUNTS.size())),
-                        random.nextLong(1, 100));
-                ledger.call(transfer);
-                acknowledged(transfer);
+                        random.nextLong(1, 100)));
             }
         } catch (RuntimeException e) {
             failed(e);
         }
+    }
+
+    /** Sends a transfer, and enters it in the book. Returns false if the ledger has rejected it. */
+    boolean transfer(Transfer transfer) {
+        try {
+            ledger.call(transfer);
+        } catch (RejectedException _) {
+            return false;
+        }
+        acknowledged(transfer);
+        return true;
     }
 
     private synchronized void acknowledged(Transfer transfer) {

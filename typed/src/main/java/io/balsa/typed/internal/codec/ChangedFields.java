@@ -79,7 +79,7 @@ public final class ChangedFields {
             for (StoredMember kept : only(it -> before.test(it.line()))) {
                 if (out.hasWritten(kept.in(fresh()))) {
                     throw new UnfitValueException("its initial value shares an object with " + kept.path()
-                            + "; let it begin empty, and fill it by a command");
+                            + "; let it begin empty, and fill it by a migration");
                 }
             }
         });

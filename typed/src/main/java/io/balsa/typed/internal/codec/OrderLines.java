@@ -175,7 +175,7 @@ public final class OrderLines {
                 };
         return Optional.ofNullable(remedy)
                 .map(it -> "the order of " + subject + " is '" + textOf(own) + "', and in the group it is '" + stored
-                        + "'. " + it + ". For another order, add a new field, fill it by a command, and retire "
+                        + "'. " + it + ". For another order, add a new field, fill it by a migration, and retire "
                         + own.member().path());
     }
 

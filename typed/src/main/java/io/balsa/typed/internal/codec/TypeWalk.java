@@ -333,7 +333,7 @@ public final class TypeWalk {
     }
 
     /** The name of a type of the application. It has no package, so that a class can move. */
-    private String nameOf(TypeUse type) {
+    public String nameOf(TypeUse type) {
         String name = storedName(type.raw(), type.raw().getSimpleName());
         Class<?> owner = owners.computeIfAbsent(name, _ -> type.raw());
         if (owner != type.raw()) {
@@ -370,6 +370,16 @@ public final class TypeWalk {
                     + owner.getPackageName() + (own.isNamed() ? " to " + own.getName() : "")
                     + ";' to the module-info.java of " + owner.getModule().getName());
         }
+    }
+
+    /** Creates a record that has no components. */
+    public static Object instanceOf(Class<?> record) {
+        Constructor<?> constructor = Arrays.stream(record.getDeclaredConstructors())
+                .filter(candidate -> candidate.getParameterCount() == 0)
+                .findFirst()
+                .orElseThrow();
+        open(constructor, record);
+        return construct(record.getSimpleName(), constructor, new Object[0]);
     }
 
     static Object construct(String name, Constructor<?> constructor, Object[] arguments) {

@@ -27,14 +27,21 @@ import tools.jackson.core.JsonParser;
  * @param initial the values of added fields by their classes, so that no later build's constructor changes a replay.
  *     The first adoption has the whole state, under {@link #WHOLE_STATE}. In format 2, a field of a class that calls
  *     carry also stands under its line; see {@link ChangedFields#initialValues}
+ * @param migrations the names of those that it runs, in the leader's order, which no fingerprint covers
+ * @param waived the migrations that count as done without running: those that a new group's build has retired
  */
-record Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
+record Adoption(long base, List<String> lines, Map<String, byte[]> initial, List<String> migrations, List<String> waived) {
     static final String WHOLE_STATE = "";
 
     /** In CBOR, the array {@code [version, null]}. The deflated record follows, since an initial state may be large. */
     private static final byte[] HEADER = {(byte) 0x82, CallFormat.VERSION, (byte) 0xF6};
 
     private static final Codec CODEC = TypeWalk.codecOf(Adoption.class);
+
+    /** An adoption without migrations. Empty components are not written, so versions that lack them can read it. */
+    Adoption(long base, List<String> lines, Map<String, byte[]> initial) {
+        this(base, lines, initial, List.of(), List.of());
+    }
 
     static boolean isIn(byte[] command) {
         return command.length > HEADER.length && Arrays.equals(command, 0, HEADER.length, HEADER, 0, HEADER.length);

@@ -2,6 +2,7 @@ package io.balsa.typed.internal.state;
 
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.typed.Command;
+import io.balsa.typed.Migration;
 import io.balsa.typed.Query;
 import io.balsa.typed.Timed;
 import io.balsa.typed.internal.base.UnfitValueException;
@@ -28,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The types of a state and its calls, as this build declares them. Immutable.
+ * The types of a state, its calls and its migrations, as this build declares them. Immutable.
  *
  * @param <S> the class of the state
  */
@@ -39,6 +40,7 @@ public final class BuildSchema<S> {
     private final ClassCodec state;
     private final List<CallType> calls;
     private final CallFormat format;
+    private final List<MigrationType> migrations;
 
     /** The state gets the time once the group has this line, so that all members begin at the same entry. */
     private final SchemaLine timed;
@@ -55,7 +57,7 @@ public final class BuildSchema<S> {
     private final GroupSchema offered;
     private final GroupSchema ofState;
 
-    private record Types(TypeWalk walk, ClassCodec state, List<CallType> calls, List<Objection> objections) {}
+    private record Types(TypeWalk walk, ClassCodec state, List<CallType> calls, List<MigrationType> migrations, List<Objection> objections) {}
 
     /** @throws UnfitValueException if a type would not come back exactly. It has one line per problem */
     public BuildSchema(Supplier<? extends S> newState, List<Class<?>> declaredCalls) {
@@ -67,6 +69,7 @@ public final class BuildSchema<S> {
         TypeWalk walk = types.walk();
         state = types.state();
         calls = types.calls();
+        migrations = types.migrations();
         objections = types.objections();
         format = new CallFormat(calls);
         timed = walk.line(state.name() + " is timed");
@@ -77,6 +80,7 @@ public final class BuildSchema<S> {
         if (sample instanceof Timed) {
             roots.add(new Component(timed, null, false));
         }
+        migrations.forEach(it -> roots.add(new Component(it.line(), null, it.isRetired())));
         GroupSchema typesOfState = schemaOf(roots, _ -> true);
         List<CallType> commands = calls.stream().filter(CallType::isCommand).toList();
         commands.forEach(it -> roots.add(new Component(it.line(), it.codec(), it.isRetired())));
@@ -103,11 +107,12 @@ public final class BuildSchema<S> {
         List<CallType> all = declaredCalls.stream()
                 .flatMap(declared -> TypeUse.of(declared).leaves().stream())
                 .map(TypeUse::raw)
+                .filter(type -> !Migration.class.isAssignableFrom(type))
                 .distinct()
                 .sorted(Comparator.comparing(Class::getName))
                 .flatMap(call -> walk.attempt(call.getSimpleName(), () -> callType(walk, call)).stream())
                 .toList();
-        return new Types(walk, codec, all, walk.finish());
+        return new Types(walk, codec, all, MigrationType.allOf(declaredCalls, stateType, walk), walk.finish());
     }
 
     private CallType callType(TypeWalk walk, Class<?> type) {
@@ -163,6 +168,11 @@ public final class BuildSchema<S> {
     /** The commands and queries, in the order of their class names. */
     public List<CallType> calls() {
         return calls;
+    }
+
+    /** In the order of their listing, retired or not. */
+    List<MigrationType> migrations() {
+        return migrations;
     }
 
     public CallFormat format() {

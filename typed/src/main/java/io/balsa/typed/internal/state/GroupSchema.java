@@ -31,8 +31,11 @@ public final class GroupSchema implements Predicate<SchemaLine> {
                 .sorted(Comparator.comparing(SchemaLine::text))
                 .toList();
         lines.stream().filter(line -> line.id() != SchemaLine.NO_ID).forEach(line -> ids.set(line.id()));
-        this.fingerprint = ByteBuffer.wrap(
-                        sha256().digest(String.join("\n", texts()).getBytes(UTF_8)))
+        this.fingerprint = fingerprintOf(texts());
+    }
+
+    static long fingerprintOf(List<String> texts) {
+        return ByteBuffer.wrap(sha256().digest(String.join("\n", texts).getBytes(UTF_8)))
                 .getLong();
     }
 

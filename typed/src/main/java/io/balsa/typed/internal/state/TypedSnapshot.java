@@ -31,7 +31,8 @@ import tools.jackson.core.exc.JacksonIOException;
 
 /**
  * The snapshot of a typed state. After a magic text, it is a sequence of CBOR items: the version, the lines of the
- * group's schema, {@link SchemaProgress#droppedIndex}, in version 2 the {@link SchemaProgress#defaults}, and the state.
+ * group's schema, {@link SchemaProgress#droppedIndex}, in version 2 the {@link SchemaProgress#defaults} and {@link
+ * SchemaProgress#migrated}, and the state.
  */
 final class TypedSnapshot {
     private static final byte[] MAGIC = "balsa-typed".getBytes(StandardCharsets.US_ASCII);
@@ -74,14 +75,12 @@ final class TypedSnapshot {
             if (hasFormat2) {
                 to.writeStartObject();
                 new TreeMap<>(progress.defaults()).forEach(to::writeBinaryProperty);
-                to.writeEndObject();
+                to.writeEndObject().writeStartArray();
+                progress.migrated().forEach(to::writeString);
+                to.writeEndArray();
             }
             SnapshotWriter.Written written = SnapshotWriter.write(to, state, build.state(), progress.schema());
-            return new Trial(
-                    build,
-                    written.digest(),
-                    checksums(build, progress.schema(), written.digest()),
-                    written.heapBytes());
+            return new Trial(build, written.digest(), checksums(build, progress, written.digest()), written.heapBytes());
         } catch (JacksonIOException failure) {
             throw failure.getCause();
         } catch (UnfitValueException unfit) {
@@ -140,12 +139,7 @@ final class TypedSnapshot {
         if (version < 1 || version > LATEST_VERSION) {
             throw new UnfitValueException("it has the format " + version + ", which needs a later version of Balsa");
         }
-        List<String> lines = new ArrayList<>();
-        header.next(JsonToken.START_ARRAY);
-        while (header.next() != JsonToken.END_ARRAY) {
-            lines.add(from.getString());
-        }
-        GroupSchema schema = build.resolve(lines);
+        GroupSchema schema = build.resolve(readTexts(header, from));
         long droppedIndex = header.next(JsonToken.VALUE_NUMBER_INT).getLongValue();
         Map<String, byte[]> defaults = new HashMap<>();
         if (version > 1) {
@@ -156,19 +150,31 @@ final class TypedSnapshot {
                         header.next(JsonToken.VALUE_EMBEDDED_OBJECT).getBinaryValue());
             }
         }
-        return new SchemaProgress(schema, defaults, 0, droppedIndex);
+        List<String> migrated = version > 1 ? readTexts(header, from) : List.of();
+        return new SchemaProgress(schema, defaults, migrated, 0, droppedIndex);
+    }
+
+    private static List<String> readTexts(ValueReader header, JsonParser from) {
+        List<String> texts = new ArrayList<>();
+        header.next(JsonToken.START_ARRAY);
+        while (header.next() != JsonToken.END_ARRAY) {
+            texts.add(from.getString());
+        }
+        return texts;
     }
 
     /**
      * The parts of a digest on which all builds must agree. Another build may still write to what this one has retired,
      * so a field that holds any of that is left out until the group has dropped it.
      */
-    static Map<String, Long> checksums(BuildSchema<?> build, GroupSchema schema, StateDigest digest) {
+    static Map<String, Long> checksums(BuildSchema<?> build, SchemaProgress progress, StateDigest digest) {
+        GroupSchema schema = progress.schema();
         Map<String, Long> parts = new HashMap<>(digest.fields());
         if (!parts.keySet().removeAll(build.state().fieldsWithRetiredMembers(schema))) {
             parts.put("objects that refer to each other", digest.linked());
         }
         parts.put("the schema", schema.fingerprint());
+        parts.put("the migrations that have run", GroupSchema.fingerprintOf(progress.migrated()));
         return parts;
     }
 
@@ -179,5 +185,6 @@ final class TypedSnapshot {
         digest.add(progress.schema().fingerprint(), content.linked());
         new TreeMap<>(content.fields()).forEach(digest::add);
         new TreeMap<>(progress.defaults()).forEach(digest::add);
+        progress.migrated().forEach(name -> digest.add("migrated", name));
     }
 }

@@ -19,6 +19,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -53,7 +54,8 @@ public final class TypedState<S> implements LayeredState {
     }
 
     /**
-     * Wraps an object as if a new group had adopted this build's schema, for an import or a test.
+     * Wraps an object as if a new group had adopted this build's schema, for an import or a test. Its migrations
+     * count as done.
      *
      * @throws IllegalArgumentException if no new group may have that schema
      */
@@ -62,7 +64,19 @@ public final class TypedState<S> implements LayeredState {
             throw new UnfitValueException(objection);
         });
         TypedState<S> state = new TypedState<>(build, value, _ -> {});
-        state.progress = new SchemaProgress(build.offered(), Map.of(), 0, 0);
+        List<String> migrated = build.migrations().stream().map(MigrationType::name).toList();
+        state.progress = new SchemaProgress(build.offered(), Map.of(), migrated, 0, 0);
+        return state;
+    }
+
+    /**
+     * The state with which a new group begins, for a simulation: the initial one, after its migrations.
+     *
+     * @throws CommandThrewException if a migration has thrown
+     */
+    public static <S> TypedState<S> ofNewGroup(BuildSchema<S> build) {
+        TypedState<S> state = adopted(build, build.newState());
+        build.migrations().stream().filter(it -> !it.isRetired()).forEach(it -> it.run(state.value));
         return state;
     }
 
@@ -149,7 +163,7 @@ public final class TypedState<S> implements LayeredState {
     public void skip(byte[] bytes) {
         if (Adoption.isIn(bytes)) {
             // Neither the former build nor a corrected one may meet it in a replay.
-            progress = new SchemaProgress(progress.schema(), progress.defaults(), index, index);
+            progress = new SchemaProgress(progress.schema(), progress.defaults(), progress.migrated(), index, index);
             listener.accept(progress);
         }
     }
@@ -157,7 +171,7 @@ public final class TypedState<S> implements LayeredState {
     @Override
     public Map<String, Long> checksums() {
         return TypedSnapshot.checksums(
-                build, progress.schema(), ContentDigest.ofState(value, build.state(), progress.schema(), () -> {}));
+                build, progress, ContentDigest.ofState(value, build.state(), progress.schema(), () -> {}));
     }
 
     @Override

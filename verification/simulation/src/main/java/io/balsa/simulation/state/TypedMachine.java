@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One copy of a typed state whose group has adopted its schema. It takes queries from the log too, so that they are
- * compared and shrunk like commands.
+ * One copy of a typed state that begins as a new group does, with its migrations run. It takes queries from the log
+ * too, so that they are compared and shrunk like commands.
  */
 final class TypedMachine<S> implements StateMachine {
     private final BuildSchema<S> build;
@@ -41,7 +41,7 @@ final class TypedMachine<S> implements StateMachine {
     private TypedMachine(BuildSchema<S> build, ConstantFields constants) {
         this.build = build;
         this.constants = constants;
-        this.state = TypedState.adopted(build, build.newState());
+        this.state = TypedState.ofNewGroup(build);
     }
 
     static <S> Copy<S> copyOf(BuildSchema<S> build) {

@@ -1,5 +1,6 @@
 package io.balsa.simulation.state;
 
+import io.balsa.typed.Migration;
 import io.balsa.typed.internal.state.BuildSchema;
 import io.balsa.typed.internal.state.CallType;
 import java.lang.reflect.Constructor;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -26,9 +28,11 @@ final class TypedReloader implements OtherMachines.Reloader {
 
     @Override
     public List<Class<?>> classes() {
-        return Stream.concat(
-                        Stream.of(original.stateType()),
-                        original.calls().stream().<Class<?>>map(CallType::type))
+        return Stream.of(
+                        Stream.<Class<?>>of(original.stateType()),
+                        original.calls().stream().<Class<?>>map(CallType::type),
+                        original.declaredCalls().stream().filter(Migration.class::isAssignableFrom))
+                .flatMap(Function.identity())
                 .toList();
     }
 

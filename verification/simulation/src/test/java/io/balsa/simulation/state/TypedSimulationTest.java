@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.typed.Command;
+import io.balsa.typed.Migration;
 import io.balsa.typed.Query;
 import io.balsa.typed.RejectedException;
 import io.balsa.typed.Retired;
@@ -102,6 +103,38 @@ class TypedSimulationTest {
                 .run(2);
 
         assertThat(balances).contains(0L, 1L, 5L);
+    }
+
+    record Renumber() implements Migration<Accounts> {
+        @Override
+        public void apply(Accounts all) {
+            all.number += 7;
+        }
+    }
+
+    record RenumberByChance() implements Migration<Accounts> {
+        @Override
+        public void apply(Accounts all) {
+            all.number = ThreadLocalRandom.current().nextLong();
+        }
+    }
+
+    @Test
+    void aStateBeginsWithItsMigrationsRunOnce() {
+        Set<Long> numbers = ConcurrentHashMap.newKeySet();
+
+        bank(Op.class, Renumber.class)
+                .always("the number is positive", all -> {
+ numbers.add(all.number);
+ return all.number > 0; })
+                .run(1);
+
+        assertThat(numbers).containsExactly(7L);
+    }
+
+    @Test
+    void findsAMigrationThatIsNotDeterministic() {
+        assertThatThrownBy(() -> bank(Op.class, RenumberByChance.class).run(1)).isInstanceOf(SimulationFailure.class);
     }
 
     @Test

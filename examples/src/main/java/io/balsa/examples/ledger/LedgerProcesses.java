@@ -32,7 +32,9 @@ final class LedgerProcesses {
         List<String> arguments =
                 new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), build.getName(), name));
         arguments.addAll(addresses);
-        processes.put(name, sandbox.startJava(new ProcessBuilder().redirectError(logOf(name).toFile()), arguments));
+        processes.put(
+                name,
+                sandbox.startJava(new ProcessBuilder().redirectError(logOf(name).toFile()), arguments));
     }
 
     /** Each member logs the stack trace of a command that throws, which would bury the example's own output. */

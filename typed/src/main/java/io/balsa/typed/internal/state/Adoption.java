@@ -30,7 +30,8 @@ import tools.jackson.core.JsonParser;
  * @param migrations the names of those that it runs, in the leader's order, which no fingerprint covers
  * @param waived the migrations that count as done without running: those that a new group's build has retired
  */
-record Adoption(long base, List<String> lines, Map<String, byte[]> initial, List<String> migrations, List<String> waived) {
+record Adoption(
+        long base, List<String> lines, Map<String, byte[]> initial, List<String> migrations, List<String> waived) {
     static final String WHOLE_STATE = "";
 
     /** In CBOR, the array {@code [version, null]}. The deflated record follows, since an initial state may be large. */

@@ -57,7 +57,12 @@ public final class BuildSchema<S> {
     private final GroupSchema offered;
     private final GroupSchema ofState;
 
-    private record Types(TypeWalk walk, ClassCodec state, List<CallType> calls, List<MigrationType> migrations, List<Objection> objections) {}
+    private record Types(
+            TypeWalk walk,
+            ClassCodec state,
+            List<CallType> calls,
+            List<MigrationType> migrations,
+            List<Objection> objections) {}
 
     /** @throws UnfitValueException if a type would not come back exactly. It has one line per problem */
     public BuildSchema(Supplier<? extends S> newState, List<Class<?>> declaredCalls) {

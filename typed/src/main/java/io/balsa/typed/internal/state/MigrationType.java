@@ -60,7 +60,10 @@ record MigrationType(String name, SchemaLine line, Migration<?> instance, boolea
         }
         String name = walk.nameOf(TypeUse.of(type));
         return new MigrationType(
-                name, walk.line("migration " + name), (Migration<?>) TypeWalk.instanceOf(type), TypeWalk.isRetired(type));
+                name,
+                walk.line("migration " + name),
+                (Migration<?>) TypeWalk.instanceOf(type),
+                TypeWalk.isRetired(type));
     }
 
     /** Changes a state. If the migration throws, its member must undo it. */

@@ -51,10 +51,13 @@ final class NextAdoption {
         List<String> pending = unmigrated(false);
         if (base.isEmpty() || !pending.isEmpty()) {
             // A migration may clear the way for what is dropped, so only the additions can be rehearsed.
-            Optional<String> obstacle = base.isEmpty() ? Optional.empty() : obstacleTo(base.with(offered), new InitialValues(values, offered));
+            Optional<String> obstacle = base.isEmpty()
+                    ? Optional.empty()
+                    : obstacleTo(base.with(offered), new InitialValues(values, offered));
             List<String> waived = base.isEmpty() ? unmigrated(true) : List.of();
             Adoption adoption = new Adoption(base.fingerprint(), offered.texts(), values, pending, waived);
-            return new AdoptionPlan(base, obstacle.isEmpty() ? Optional.of(adoption.encode()) : Optional.empty(), obstacle);
+            return new AdoptionPlan(
+                    base, obstacle.isEmpty() ? Optional.of(adoption.encode()) : Optional.empty(), obstacle);
         }
         Optional<String> obstacle = obstacleTo(offered, new InitialValues(values, offered));
         GroupSchema next = offered;
@@ -156,7 +159,7 @@ final class NextAdoption {
                 .findFirst()
                 .orElseThrow(() -> new StateLayerException(
                         "the log still has the migration " + name + ", which this build has retired. The data is"
-                                + " unchanged. Start the former build until this member has caught up, and then this one",
+                                + " unchanged. Start the former build until this member has caught up",
                         null));
     }
 

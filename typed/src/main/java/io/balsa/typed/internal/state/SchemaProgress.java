@@ -15,7 +15,8 @@ import java.util.Map;
  * @param droppedIndex the last adoption that dropped lines or ran migrations, or 0. The log must be deleted up to it,
  *     since a member that joins may lack those lines or that code, and would replay the log from its first entry
  */
-public record SchemaProgress(GroupSchema schema, Map<String, byte[]> defaults, List<String> migrated, long adoptedIndex, long droppedIndex) {
+public record SchemaProgress(
+        GroupSchema schema, Map<String, byte[]> defaults, List<String> migrated, long adoptedIndex, long droppedIndex) {
     public static final SchemaProgress NONE = new SchemaProgress(GroupSchema.EMPTY, Map.of(), List.of(), 0, 0);
 
     public SchemaProgress {

@@ -80,7 +80,8 @@ final class TypedSnapshot {
                 to.writeEndArray();
             }
             SnapshotWriter.Written written = SnapshotWriter.write(to, state, build.state(), progress.schema());
-            return new Trial(build, written.digest(), checksums(build, progress, written.digest()), written.heapBytes());
+            return new Trial(
+                    build, written.digest(), checksums(build, progress, written.digest()), written.heapBytes());
         } catch (JacksonIOException failure) {
             throw failure.getCause();
         } catch (UnfitValueException unfit) {

@@ -64,7 +64,8 @@ public final class TypedState<S> implements LayeredState {
             throw new UnfitValueException(objection);
         });
         TypedState<S> state = new TypedState<>(build, value, _ -> {});
-        List<String> migrated = build.migrations().stream().map(MigrationType::name).toList();
+        List<String> migrated =
+                build.migrations().stream().map(MigrationType::name).toList();
         state.progress = new SchemaProgress(build.offered(), Map.of(), migrated, 0, 0);
         return state;
     }

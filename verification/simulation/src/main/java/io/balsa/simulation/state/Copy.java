@@ -2,6 +2,7 @@ package io.balsa.simulation.state;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.internal.group.layer.CommandThrewException;
 import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.port.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -55,6 +56,8 @@ record Copy<S>(Supplier<? extends S> state, StateMachine machine) {
             return new Outcome(result == null ? EMPTY : result, "", "");
         } catch (BrokenContract broken) {
             return new Outcome(EMPTY, broken.outcome(), broken.getMessage());
+        } catch (CommandThrewException undone) {
+            return new Outcome(EMPTY, undone.getMessage(), "a command throws, so every member would have to undo it");
         } catch (RuntimeException | Error failure) {
             return new Outcome(
                     EMPTY, StateLayerException.describe(failure), "apply fails, which would halt every member");

@@ -125,8 +125,9 @@ class TypedSimulationTest {
 
         bank(Op.class, Renumber.class)
                 .always("the number is positive", all -> {
- numbers.add(all.number);
- return all.number > 0; })
+                    numbers.add(all.number);
+                    return all.number > 0;
+                })
                 .run(1);
 
         assertThat(numbers).containsExactly(7L);
@@ -217,7 +218,7 @@ class TypedSimulationTest {
                 Arguments.of(Draw.class, "two copies have different states", "1. Draw[] -> null"),
                 Arguments.of(Overdraw.class, "a rejected command has changed the state", "]] -> rejected: too late"),
                 Arguments.of(Count.class, "a query has changed the state", "1. Count[] -> 0"),
-                Arguments.of(Divide.class, "would halt every member", "1. Divide[by=0] -> the command Divide threw"));
+                Arguments.of(Divide.class, "would have to undo it", "1. Divide[by=0] -> Divide threw"));
     }
 
     @ParameterizedTest

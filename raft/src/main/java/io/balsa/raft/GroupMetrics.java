@@ -1,15 +1,16 @@
 package io.balsa.raft;
 
 import io.balsa.raft.internal.group.GroupFacts;
+import io.balsa.raft.internal.group.agreement.AtomicState;
 import io.balsa.raft.internal.group.metrics.BoundMeters;
 import io.balsa.raft.internal.group.metrics.RaftMeters;
 import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.node.requests.FailureCounts;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.function.LongSupplier;
 
 /**
  * The metrics of one member of a group, for a registry of Micrometer. {@code docs/operations/monitoring.md} describes
@@ -39,12 +40,14 @@ public final class GroupMetrics implements MeterBinder {
         Tags tags =
                 Tags.of("cluster", node.status().clusterId(), "node", node.id().toString(), "group", facts.group());
         new RaftMeters(node, facts.tls(), facts.monitor(), new FailureCounts(), meters, tags, () -> {});
-        if (facts.undoneCommands().isPresent()) {
-            meters.add(FunctionCounter.builder(
-                            "balsa.raft.commands.undone", facts.undoneCommands().get(), LongSupplier::getAsLong)
+        facts.atomicState().ifPresent(state -> {
+            meters.add(FunctionCounter.builder("balsa.raft.typed.undone", state, AtomicState::undoneCommands)
                     .description("Commands of a typed state that have thrown on this member, and were undone")
                     .baseUnit("commands")
                     .tags(tags)::register);
-        }
+            meters.add(Gauge.builder("balsa.raft.typed.sealed", state, own -> own.isSealed() ? 1 : 0)
+                    .description("1 if a seal covers all changes of a typed state, and 0 if not")
+                    .tags(tags)::register);
+        });
     }
 }

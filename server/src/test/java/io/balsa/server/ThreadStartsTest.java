@@ -36,8 +36,8 @@ class ThreadStartsTest {
             "ThreadTimer",
             "WorkerThread");
 
-    /** Commands would wait for a digest, so its verification fails instead. */
-    private static final Set<String> REPORTED = Set.of("DigestRun");
+    /** A verification fails, since commands would wait for its digest. A trial is skipped, as on a full heap. */
+    private static final Set<String> REPORTED = Set.of("DigestRun", "ReadBack");
 
     private static final Set<String> POOLS = Stream.of(
                     ThreadPoolExecutor.class, ScheduledThreadPoolExecutor.class, ForkJoinPool.class)

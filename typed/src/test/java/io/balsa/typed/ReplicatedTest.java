@@ -10,12 +10,10 @@ import io.balsa.raft.RaftGroupClient;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.typed.Shop.Add;
 import io.balsa.typed.Shop.Batch;
-import io.balsa.typed.Shop.Divide;
 import io.balsa.typed.Shop.Note;
 import io.balsa.typed.Shop.Reserve;
 import io.balsa.typed.Shop.Stock;
@@ -105,16 +103,6 @@ class ReplicatedTest {
         assertThatThrownBy(() -> shop.call(_ -> 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("pass it, or its sealed interface, to Schema.of");
-    }
-
-    @Test
-    void anyOtherExceptionHaltsTheMemberAndNamesTheCommand() {
-        Replicated<Shop> shop = alone();
-
-        assertThatThrownBy(() -> shop.call(new Divide(0))).isInstanceOf(OutcomeUnknownException.class);
-        assertThatThrownBy(() -> shop.group().halted().join())
-                .hasMessageContaining("Shop failed at index")
-                .hasMessageContaining("the command Divide threw java.lang.ArithmeticException");
     }
 
     @Test

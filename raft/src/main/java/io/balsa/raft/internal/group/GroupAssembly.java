@@ -280,7 +280,7 @@ public final class GroupAssembly<M> {
                 port.tls().context(),
                 parts,
                 port.monitor(),
-                machine.atomicState().map(state -> state::undoneCommands));
+                machine.atomicState());
         return new RunningMember<>(
                 name,
                 node,

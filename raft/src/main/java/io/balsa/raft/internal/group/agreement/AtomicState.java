@@ -143,6 +143,11 @@ public final class AtomicState {
         return undoneCommands;
     }
 
+    /** Whether the leader's checksums of all changes so far are in the log. From any thread. */
+    public boolean isSealed() {
+        return !ledger.isUnsealed();
+    }
+
     /** How long commands wait for a snapshot. One that was slow may have met a cold JVM, so it takes two. */
     long pauseNanos() {
         return pauseNanos;

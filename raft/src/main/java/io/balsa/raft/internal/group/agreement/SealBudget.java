@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Limits what the seals of all groups of a host write. The groups take turns. Thread-safe. */
 public final class SealBudget {
-    private static final long BYTES_PER_SECOND = 256_000;
+    private static final long BYTES_PER_MILLISECOND = 256;
 
     /** The smallest snapshot still takes a block, an entry in its directory, and the markers in the log. */
     private static final long MIN_BYTES = 16 << 10;
@@ -14,7 +14,7 @@ public final class SealBudget {
 
     /** For how long the snapshot of one seal takes the whole budget. */
     static long nanosFor(long snapshotBytes) {
-        return Math.max(MIN_BYTES, snapshotBytes) * (TimeUnit.SECONDS.toNanos(1) / BYTES_PER_SECOND);
+        return TimeUnit.MILLISECONDS.toNanos(Math.ceilDiv(Math.max(MIN_BYTES, snapshotBytes), BYTES_PER_MILLISECOND));
     }
 
     /**

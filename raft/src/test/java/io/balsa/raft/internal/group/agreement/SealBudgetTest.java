@@ -1,0 +1,29 @@
+package io.balsa.raft.internal.group.agreement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SealBudgetTest {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private final SealBudget budget = new SealBudget();
+
+    @Test
+    void theGroupsOfAHostTakeTurnsAtItsRate() {
+        List<Long> turns = IntStream.range(0, 4).mapToObj(_ -> budget.book(512_000, -SECOND) / 1_000_000).toList();
+
+        assertThat(turns).containsExactly(-1_000L, 1_000L, 3_000L, 5_000L);
+    }
+
+    @Test
+    void anEmptyStateIsNotFreeAndIdleTimeIsNotSavedUp() {
+        budget.book(0, 0);
+
+        assertThat(budget.book(0, 100 * SECOND)).isEqualTo(100 * SECOND);
+        assertThat(budget.book(0, 100 * SECOND) - 100 * SECOND).isEqualTo(TimeUnit.MILLISECONDS.toNanos(64));
+    }
+}

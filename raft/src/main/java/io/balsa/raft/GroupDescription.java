@@ -64,7 +64,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> extends NodeBuild
     /**
      * Takes no snapshot when a member closes, so its next start replays all commands since the latest regular one. By
      * default, a state in memory that has changed is saved then, within 10 s for all groups of a host, so that a new
-     * build does not apply those commands again.
+     * build does not apply those commands again. A typed state still takes the snapshots of its seals.
      *
      * <p>This is also the way back from a snapshot that this build can't read. The member then sets it aside, warns,
      * and replays the log into a new object, if the log reaches back to a readable snapshot or to its first entry. A

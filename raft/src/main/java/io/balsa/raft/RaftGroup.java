@@ -298,7 +298,8 @@ public final class RaftGroup<M> implements AutoCloseable {
 
     /**
      * Waits until this member can serve reads and commands. Members may start in any order, even minutes apart. A new
-     * group begins when all its members have met once.
+     * group begins when all its members have met once. A typed state that differs from the leader's is ready once it is
+     * repaired.
      *
      * @throws io.balsa.raft.port.NotReadyException after the timeout; the message names each member that can't be
      *     reached, and the reason

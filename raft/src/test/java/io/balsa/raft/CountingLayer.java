@@ -20,7 +20,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** A layer whose state counts its commands in an {@link AtomicLong}. A test decides how its trials go. */
+/**
+ * A layer whose state is an {@link AtomicLong}, to which each command adds 1 and its first byte. A test decides how its
+ * trials go.
+ */
 final class CountingLayer implements StateLayer {
     /** The counts whose snapshots were read back. */
     final List<Long> tried = new CopyOnWriteArrayList<>();
@@ -90,7 +93,7 @@ final class CountingLayer implements StateLayer {
 
         @Override
         public Execution execute(byte[] command) {
-            count.incrementAndGet();
+            count.addAndGet(1 + command[0]);
             return new Execution("Count", Execution.Outcome.DONE, new byte[0]);
         }
 

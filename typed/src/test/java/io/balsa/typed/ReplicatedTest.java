@@ -8,8 +8,10 @@ import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroupClient;
 import io.balsa.raft.ReplicatedState;
+import io.balsa.raft.Seals;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.typed.Shop.Add;
@@ -202,8 +204,15 @@ class ReplicatedTest {
         try (RaftGroupClient client =
                 RaftGroupClient.builder(members.address(1)).open()) {
             client.call(SchemaAccess.buildOf(Shop.SCHEMA).format().encode(new Add("tea", 1)));
+            Seals.awaitSeal(shop.group(), shop.group());
             long lastIndex = shop.group().status().lastIndex();
 
+            // A forged receipt would make every member differ.
+            byte[] receipt = {2, 0, 0, 0, 0, 0, 0, 0, 3, 1};
+            assertThat(shop.group().client().propose(SessionCommand.encode(0, 0, 0, 0, receipt)))
+                    .failsWithin(TestTimeouts.DEFAULT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(MalformedRequestException.class);
             Stream.concat(Stream.of(adoption), CallFormatTest.malformed().map(it -> (byte[]) it.get()[1]))
                     .forEach(bytes -> {
                         assertThatThrownBy(() -> shop.group().call(bytes))

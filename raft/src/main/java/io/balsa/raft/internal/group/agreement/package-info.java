@@ -4,6 +4,6 @@
  * <p>A member undoes a command that throws by rebuilding its state. The leader executes first and responds to all
  * callers, so its outcomes are the truth, and it logs them as {@link io.balsa.raft.internal.group.agreement.Marker
  * markers}. A member that contradicts one serves nothing, and takes the leader's snapshot. The design is in
- * docs/internals/typed-agreement.md.
+ * docs/internals/mechanisms.md.
  */
 package io.balsa.raft.internal.group.agreement;

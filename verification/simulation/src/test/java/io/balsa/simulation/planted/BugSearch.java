@@ -12,6 +12,7 @@ import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.Simulator;
 import io.balsa.simulation.Violation;
+import io.balsa.simulation.internal.cluster.SimulatedAgreement;
 import io.balsa.simulation.internal.cluster.SimulatedDeadlines;
 import io.balsa.simulation.internal.cluster.SimulatedFailovers;
 import io.balsa.simulation.internal.cluster.SimulatedGrowth;
@@ -58,6 +59,7 @@ final class BugSearch {
             case GROUPS -> SimulatedGroups.run(seed);
             case GROUP_RESTORES -> SimulatedGroupRestores.run(seed);
             case ROSTERS -> SimulatedRosters.run(seed);
+            case AGREEMENT -> new SimulatedAgreement(seed, faults).run();
         };
     }
 

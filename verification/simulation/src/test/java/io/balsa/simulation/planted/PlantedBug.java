@@ -50,7 +50,8 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         ROLLOUTS,
         IDLE_GROUPS,
         SICKNESS,
-        MEMBER_LISTS
+        MEMBER_LISTS,
+        AGREEMENT
     }
 
     Scenario scenario() {
@@ -98,6 +99,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("listed group ")) {
             return Scenario.MEMBER_LISTS;
+        }
+        if (name.startsWith("typed member ")) {
+            return Scenario.AGREEMENT;
         }
         return sources().get(0).startsWith("lock/") ? Scenario.PARTITIONS : Scenario.CLUSTER;
     }

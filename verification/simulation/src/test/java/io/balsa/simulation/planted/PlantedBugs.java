@@ -49,7 +49,8 @@ public final class PlantedBugs {
             "leader-commands",
             "admission",
             "links",
-            "partitions");
+            "partitions",
+            "agreement");
     private static final Pattern BUG = Pattern.compile("(.*) \\((.*)\\)(?: under (.*))?\n(.*)\n((?:.|\n)*)");
     private static final Pattern EDIT = Pattern.compile("(\\w+)(/.*)\n((?:-.*\n)+)((?:\\+.*\n)*)");
 

@@ -2,6 +2,7 @@ package io.balsa.simulation.internal.cluster;
 
 import io.balsa.raft.internal.node.RaftNode;
 import io.balsa.raft.internal.platform.threads.TaskRunner;
+import io.balsa.raft.internal.port.RaftService;
 import io.balsa.raft.port.StateMachine;
 import java.util.function.BooleanSupplier;
 
@@ -17,4 +18,9 @@ interface EmbeddingMachine extends StateMachine {
 
     /** Called before the node starts. The application must do nothing once its process is gone. */
     void embed(SimulatedNode server, RaftNode node, BooleanSupplier isGone);
+
+    /** The service that the requests of clients reach, given that of the node. Called after {@link #embed}. */
+    default RaftService before(RaftService node) {
+        return node;
+    }
 }

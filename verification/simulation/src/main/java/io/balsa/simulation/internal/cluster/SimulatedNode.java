@@ -124,6 +124,10 @@ public final class SimulatedNode {
         return substitute.orElse(disk);
     }
 
+    SimulatedClock clock() {
+        return clock;
+    }
+
     SimulatedDirectory directory() {
         return directory;
     }
@@ -553,17 +557,18 @@ public final class SimulatedNode {
             service = cluster.gates()
                     .map(gates -> gates.before(SimulatedNode.this, node, machine.machine()))
                     .orElse(node);
-            if (world.hasRuns()) {
-                service = new ArrivingCommands(
-                        service,
-                        task -> world.after(random.nextLong(1_000 * MICRO), () -> whenAwake(this, task)),
-                        world);
-            }
             running = Optional.of(this);
             cluster.ledger().started(SimulatedNode.this, node.status());
             CompletableFuture<?> unused = node.halted().whenComplete((done, cause) -> halted(cause));
             if (application != null) {
                 application.embed(SimulatedNode.this, node, this::isGone);
+                service = application.before(service);
+            }
+            if (world.hasRuns()) {
+                service = new ArrivingCommands(
+                        service,
+                        task -> world.after(random.nextLong(1_000 * MICRO), () -> whenAwake(this, task)),
+                        world);
             }
             begun = true;
             node.start();

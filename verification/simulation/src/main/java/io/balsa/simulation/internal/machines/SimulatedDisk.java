@@ -140,7 +140,7 @@ public final class SimulatedDisk {
         return visible.at(index).term();
     }
 
-    LogEntry entryAt(long index) {
+    public LogEntry entryAt(long index) {
         if (index == damagedIndex) {
             throw damaged();
         }

@@ -86,8 +86,8 @@ final class AppliedLog {
     /** False if the log shows that an entry is no seal, or not the last one. */
     boolean mayBeLastSeal(long index) {
         boolean mayBeSeal = index < log.firstIndex()
-                || (index <= log.lastIndex()
-                        && Marker.in(log.read(index, index, 1).getFirst()).orElse(null) instanceof Marker.Seal);
+                || index > log.lastIndex()
+                || Marker.in(log.read(index, index, 1).getFirst()).orElse(null) instanceof Marker.Seal;
         return mayBeSeal && !isSuperseded(index);
     }
 

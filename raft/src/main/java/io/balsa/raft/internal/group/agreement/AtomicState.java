@@ -195,7 +195,8 @@ public final class AtomicState {
         } catch (CommandThrewException _) {
             restoreAgain(snapshot);
         }
-        ledger.restored(index, isAtStart && applied.mayBeLastSeal(index));
+        // A new leader may send its snapshot of a seal before it has found that it differs there.
+        ledger.restored(index, !isAtStart || applied.mayBeLastSeal(index));
         ledger.rebuilt();
         stateIndex = index;
         givenIndex = index;

@@ -130,7 +130,7 @@ final class Ledger {
         seal = new Seal(0, 0);
     }
 
-    /** Notes the index of that snapshot, and whether it may be this member's own of a seal, which it must match. */
+    /** Notes the index of that snapshot, and whether it may be that of a seal, which it must match. */
     synchronized void restored(long index, boolean mayBeSeal) {
         changedIndex = index;
         seal = new Seal(mayBeSeal ? index : 0, index);

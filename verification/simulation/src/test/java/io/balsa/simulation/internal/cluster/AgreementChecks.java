@@ -62,7 +62,7 @@ final class AgreementChecks {
     /** Checks the state on which all members have agreed in the end. */
     void agreedOn(JournalLayer.State state) {
         require(!state.journal.hasDebris, "undo", () -> "the group keeps a change of a command that threw");
-        recorded.contradictedBy(state, state.index, fact -> !isForgotten(fact)).ifPresent(fact -> {
+        recorded.contradictedBy(state, fact -> !isForgotten(fact)).ifPresent(fact -> {
             throw world.fail("recorded-outcome", "the group has lost " + fact);
         });
         for (Result result : hasOneBuild ? acknowledged : List.<Result>of()) {
@@ -126,11 +126,11 @@ final class AgreementChecks {
         void cutsSnapshot() {
             JournalLayer.State state = member.state();
             note(() -> "cuts a snapshot at index " + state.index);
-            recorded.contradictedBy(state, Math.max(state.index, committedReplayIndex()), this::mustKnow)
-                    .ifPresent(fact -> {
-                        throw world.fail(
-                                "way-back", server + " cuts a snapshot at " + state.index + ", against " + fact);
-                    });
+            String cut = server + " cuts a snapshot at index " + state.index;
+            require(state.index >= committedReplayIndex(), "way-back", () -> cut + ", while it replays its log");
+            recorded.contradictedBy(state, this::mustKnow).ifPresent(fact -> {
+                throw world.fail("way-back", cut + ", which contradicts " + fact);
+            });
         }
 
         /** The end of the log at the start, if that is committed; otherwise 0. */
@@ -153,7 +153,7 @@ final class AgreementChecks {
             // A command can't change what the markers before it say.
             if (state != checked || RecordedOutcomes.isMarker(entry)) {
                 checked = state;
-                recorded.contradictedBy(state, state.index, this::mustKnow).ifPresent(fact -> {
+                recorded.contradictedBy(state, this::mustKnow).ifPresent(fact -> {
                     throw world.fail(
                             "contradiction", server + " serves at index " + state.index + ", but contradicts " + fact);
                 });

@@ -6,6 +6,7 @@ import io.balsa.raft.internal.state.sessions.SessionCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -95,17 +96,17 @@ final class RecordedOutcomes {
     /** The last seal whose checksums precede an entry or are in it; 0 for none. */
     long sealConfirmedAt(long index) {
         return Optional.ofNullable(seals.floorEntry(index))
-                .map(seal -> seal.getValue())
+                .map(Map.Entry::getValue)
                 .orElse(0L);
     }
 
-    /** The latest fact that a state contradicts, of those that count and are recorded up to an entry. */
-    Optional<Fact> contradictedBy(JournalLayer.State state, long lastMarkerIndex, Predicate<Fact> counts) {
+    /** The latest fact that a state contradicts, of those that count and are recorded up to its index. */
+    Optional<Fact> contradictedBy(JournalLayer.State state, Predicate<Fact> counts) {
         Journal earlier = state.journal;
         for (List<Fact> ofIndex : facts.headMap(state.index, true).descendingMap().values()) {
             for (Fact fact : ofIndex) {
                 earlier = earlier.asOf(fact.index());
-                if (fact.markerIndex() <= lastMarkerIndex && !fact.holdsFor(earlier) && counts.test(fact)) {
+                if (fact.markerIndex() <= state.index && !fact.holdsFor(earlier) && counts.test(fact)) {
                     return Optional.of(fact);
                 }
             }

@@ -77,6 +77,7 @@ public final class SimulatedAgreement {
         this(seed, faults, Optional.empty());
     }
 
+    /** @param lines gets each line of the trace */
     SimulatedAgreement(long seed, Set<Fault> faults, Optional<Consumer<String>> lines) {
         this.seed = seed;
         this.hasOneBuild = seed % 4 == 0;

@@ -142,10 +142,13 @@ class AgreementTest {
         List<Replicated<Accounts>> both = pair(Build.FIRST.schema(), Build.FIRST.schema());
 
         both.getFirst().call(new Odd(Odd.Kind.VIEW));
+        assertUnnoticed(both.getFirst(), both.getLast());
         both.getFirst().call(new Deposit("ann", 50));
 
-        assertUnnoticed(both.getFirst(), both.getLast());
-        assertThat(both.getLast().read(Accounts::copy)).containsEntry("ann", 50L);
+        assertThat(restartLearner(Build.FIRST.schema()).read(Accounts::copy)).containsEntry("ann", 50L);
+        Replicated<Accounts> stricter = restartLearner(Build.STRICTER.schema());
+        both.getFirst().call(new Deposit("ann", 500));
+        await().until(() -> findingsOf(stricter).contains("succeeded for its caller"));
     }
 
     @ParameterizedTest

@@ -221,7 +221,7 @@ final class ScalarCodecs {
                 _ -> empty);
     }
 
-    private static byte[] serialize(MessageLite message) {
+    static byte[] serialize(MessageLite message) {
         byte[] bytes = new byte[message.getSerializedSize()];
         CodedOutputStream output = CodedOutputStream.newInstance(bytes);
         output.useDeterministicSerialization();

@@ -36,6 +36,7 @@ final class ScalarMeasures {
         hash(Instant.class, time -> mix(time.getEpochSecond(), time.getNano()));
         // Only the instant counts, since a member's time zone data decides the rest.
         hash(ZonedDateTime.class, time -> mix(time.toEpochSecond(), time.getNano()));
+        hash(MessageLite.class, message -> ProtobufHash.of(ScalarCodecs.serialize(message)));
 
         heap(String.class, text -> 44L + text.length());
         heap(ByteString.class, bytes -> 44L + bytes.size());

@@ -101,7 +101,7 @@ public final class Agreement implements FallibleTask, AutoCloseable {
         @Override
         public void sealed() {
             if (leadership == null) {
-                parts.budget().book(parts.snapshotBytes(), parts.timer().nanoTime());
+                parts.budget().charge(parts.snapshotBytes(), parts.timer().nanoTime());
             }
         }
 

@@ -99,8 +99,8 @@ public final class AtomicState {
     private long startTerm;
     private volatile boolean isReplaying;
 
-    /** Whether the ledger has the entries already that are being applied. */
-    private boolean isRepeating;
+    /** Takes the place of the ledger while an undo runs commands again; otherwise null. */
+    private Ledger replay;
 
     private boolean hasRestored;
     private boolean wantsSnapshot;
@@ -158,7 +158,11 @@ public final class AtomicState {
      * for the former build, so no snapshot may replace them. From any thread.
      */
     public boolean keepsWayBack() {
-        return isReplaying || ledger.contradictedIndex() != 0 || ledger.hasUnreadable();
+        long sealIndex = ledger.awaitedSealIndex();
+        return isReplaying
+                || ledger.contradictedIndex() != 0
+                || ledger.hasUnreadable()
+                || (sealIndex != 0 && stateIndex > sealIndex);
     }
 
     /** Whether the state has entries that the node has not given yet. */
@@ -176,9 +180,13 @@ public final class AtomicState {
     /** Notes a snapshot of the current state, and how long commands have waited for it. */
     public void cut(WrittenSnapshot written, long nanos) {
         ledger.noteChecksums(stateIndex, written.checksums());
+        notePause(nanos);
+        replayedBytes = 0;
+    }
+
+    private void notePause(long nanos) {
         pauseNanos = Math.min(nanos, lastPauseNanos);
         lastPauseNanos = nanos;
-        replayedBytes = 0;
     }
 
     /** Replaces the state by a snapshot that the node has chosen. */
@@ -208,8 +216,10 @@ public final class AtomicState {
     /** The snapshot of a restored group has commands, and each that throws begins its restore anew. */
     private void restoreAgain(SnapshotDescription snapshot) throws IOException {
         while (true) {
-            if (!isRepeating) {
+            if (replay == null) {
                 ledger.restoring(snapshot.metadata().index());
+            } else {
+                replay = ledger.forReplay();
             }
             try (InputStream input = snapshots.read(snapshot)) {
                 machine.restore(input);
@@ -244,9 +254,10 @@ public final class AtomicState {
 
     private void undo(LogEntry entry, String command) {
         long beganNanos = nanoTime.getAsLong();
-        isRepeating = true;
+        replay = ledger.forReplay();
         long bytes = rebuild(entry.index() - 1);
-        isRepeating = false;
+        replay.endReplay(entry.index());
+        replay = null;
         if (isAhead()) {
             ledger.restoring(stateIndex);
             ledger.restored(stateIndex, false);
@@ -269,23 +280,28 @@ public final class AtomicState {
      */
     public byte[] execute(LogEntry logged, LogEntry inner) {
         long index = logged.index();
-        if (!isRepeating && ledger.lacksChecksumsAt(stateIndex)) {
-            ledger.noteChecksums(stateIndex, checksums());
-        }
-        if (!isRepeating
-                && inner.type() != EntryType.COMMAND
-                && machine.state().nextDeadlineMillis() <= logged.timeMillis()) {
-            ledger.deadlinePassed(index);
+        boolean isCommand = inner.type() == EntryType.COMMAND;
+        if (replay == null) {
+            if (ledger.lacksChecksumsAt(stateIndex)) {
+                ledger.noteChecksums(stateIndex, checksums());
+            }
+            if (!isCommand && machine.state().nextDeadlineMillis() <= logged.timeMillis()) {
+                ledger.deadlinePassed(index);
+            }
         }
         machine.advance(inner);
         byte[] result = EMPTY;
-        if (inner.type() == EntryType.COMMAND) {
+        if (isCommand) {
             Execution execution = run(index, inner.payload());
+            (replay == null ? ledger : replay).ran(index, execution);
             result = execution.response();
-            if (!isRepeating) {
-                ledger.ran(index, execution);
+        } else if (replay != null) {
+            if (Marker.in(logged).orElse(null) instanceof Marker.Receipt receipt) {
+                replay.compare(receipt, index);
             }
-        } else if (!isRepeating) {
+        } else if (logged.type() == EntryType.NO_OP) {
+            ledger.leaderChanged();
+        } else {
             Marker.in(logged).ifPresent(marker -> take(marker, index));
         }
         stateIndex = index;
@@ -294,11 +310,18 @@ public final class AtomicState {
 
     /** For a seal at which no snapshot was cut. */
     private Map<String, Long> checksums() {
+        long beganNanos = nanoTime.getAsLong();
         try {
             return machine.state().checksums();
         } catch (RuntimeException | StackOverflowError _) {
             // Its snapshots fail too, and report that.
             return Map.of();
+        } finally {
+            // A snapshot takes longer, so this only shows a state that has grown.
+            long nanos = nanoTime.getAsLong() - beganNanos;
+            if (nanos > pauseNanos) {
+                notePause(nanos);
+            }
         }
     }
 
@@ -320,9 +343,6 @@ public final class AtomicState {
                     execution.command(),
                     index,
                     thrown.getCause());
-            if (isRepeating && index > baseIndex) {
-                ledger.differs(givenIndex, execution.command() + " at index " + index + " throws only in a replay");
-            }
             throw thrown;
         }
     }
@@ -373,10 +393,11 @@ public final class AtomicState {
         if (base.isPresent()) {
             restoreAgain(base.get());
         } else {
+            replay = replay == null ? null : ledger.forReplay();
             machine.startOver();
         }
         stateIndex = index;
-        if (!isRepeating) {
+        if (replay == null) {
             ledger.restored(index, false);
         }
     }

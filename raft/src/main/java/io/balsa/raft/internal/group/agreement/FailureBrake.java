@@ -81,15 +81,14 @@ final class FailureBrake {
 
     private synchronized Optional<CompletableFuture<ClientResponse>> tryToHold(
             ClientRequest.Propose command, RaftService next) {
-        if (!isRoundOpen
-                && held.isEmpty()
-                && (round >= FREE_ROUND || timer.nanoTime() - failedNanos >= QUIET_NANOS + restLeftAtFailure())) {
+        boolean isQuiet = timer.nanoTime() - Math.max(restedNanos - failedNanos, 0) - failedNanos >= QUIET_NANOS;
+        if (!isRoundOpen && held.isEmpty() && (round >= FREE_ROUND || isQuiet)) {
             sessions.clear();
             isEngaged = false;
         }
         byte[] payload = command.command();
-        if (!sessions.contains(
-                SessionCommand.isIn(payload) ? SessionCommand.of(payload).session() : 0)) {
+        SessionCommand envelope = SessionCommand.isIn(payload) ? SessionCommand.of(payload) : null;
+        if (envelope == null ? !sessions.contains(0L) : envelope.isOpen() || !sessions.contains(envelope.session())) {
             return Optional.empty();
         }
         if (held.size() >= options.maxPendingProposals() || heldBytes >= options.maxUncommittedBytes()) {
@@ -101,10 +100,6 @@ final class FailureBrake {
         heldBytes += payload.length;
         openRound();
         return Optional.of(waiting.response());
-    }
-
-    private long restLeftAtFailure() {
-        return Math.max(0, restedNanos - failedNanos);
     }
 
     private void openRound() {

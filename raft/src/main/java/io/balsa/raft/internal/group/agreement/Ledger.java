@@ -43,6 +43,10 @@ final class Ledger {
 
     private final Log logger = Log.ofReplica(Ledger.class);
     private final Agreement.Settings settings;
+
+    /** Null unless this is {@link #forReplay}. */
+    private final Ledger original;
+
     private final Deque<Ran> unconfirmed = new ArrayDeque<>();
 
     // The candidates for the cause, if a seal differs.
@@ -67,10 +71,12 @@ final class Ledger {
     private boolean leads;
     private boolean hasAccepted;
     private Optional<Divergence> suspicion = Optional.empty();
+    private String lastFact = "";
 
     private volatile boolean hasUnconfirmed;
     private volatile int unreadable;
     private volatile long contradictedIndex;
+    private volatile long awaitedSealIndex;
 
     /** The suspicion, except while the state is still exactly the leader's snapshot. */
     private volatile Optional<Divergence> divergence = Optional.empty();
@@ -79,7 +85,22 @@ final class Ledger {
     private volatile Runnable onRepaired = () -> {};
 
     Ledger(Agreement.Settings settings) {
+        this(settings, null);
+    }
+
+    private Ledger(Agreement.Settings settings, Ledger original) {
         this.settings = settings;
+        this.original = original;
+    }
+
+    /** A ledger for the commands that an undo runs again. It reports to this one if they contradict their receipts. */
+    Ledger forReplay() {
+        return new Ledger(settings, this);
+    }
+
+    /** Compares the replayed commands that have no receipt yet with their first run. */
+    void endReplay(long index) {
+        original.nextReceipt(2 * MAX_UNCONFIRMED).ifPresent(first -> compare(first, index));
     }
 
     /**
@@ -107,6 +128,19 @@ final class Ledger {
         return unreadable > 0;
     }
 
+    /**
+     * The seal whose checksums a follower waits for, or 0. If no change follows it, they are the last chance to compare
+     * this state, and a start from a later snapshot would miss that.
+     */
+    long awaitedSealIndex() {
+        return awaitedSealIndex;
+    }
+
+    /** Another leader has begun. It seals again what its predecessor has not confirmed. */
+    void leaderChanged() {
+        awaitedSealIndex = 0;
+    }
+
     boolean hasUnconfirmed() {
         return hasUnconfirmed;
     }
@@ -127,6 +161,12 @@ final class Ledger {
         unreadable = 0;
         contradictedIndex = 0;
         repairedIndex = index;
+        awaitedSealIndex = 0;
+        suspicion = suspicion.map(_ -> new Divergence(
+                lastFact + ". It has taken the leader's state since, and waits for a seal to confirm its later commands."
+                        + " If no member can lead, start one with the former build, or restart this one",
+                true,
+                true));
         seal = new Seal(0, 0);
     }
 
@@ -147,7 +187,7 @@ final class Ledger {
         if (unconfirmed.size() == MAX_UNCONFIRMED) {
             confirm(unconfirmed.removeFirst(), Marker.Receipt.NONE, index);
         }
-        boolean isUnreadable = execution.outcome() == Execution.Outcome.UNREADABLE && !leads;
+        boolean isUnreadable = execution.outcome() == Execution.Outcome.UNREADABLE && !leads && original == null;
         if (isUnreadable) {
             unreadable = unreadable + 1;
         }
@@ -164,6 +204,9 @@ final class Ledger {
 
     private void changed(long index, String cause) {
         changedIndex = index;
+        if (awaitedSealIndex != 0) {
+            awaitedSealIndex = 0;
+        }
         note(ranSinceSeal, cause);
         if (suspicion.isPresent()) {
             divergence = suspicion;
@@ -179,6 +222,7 @@ final class Ledger {
 
     synchronized void sealed(long index) {
         seal = new Seal(index, changedIndex);
+        awaitedSealIndex = leads ? 0 : index;
         ranSinceSeal.forEach(name -> note(ranBeforeSeal, name));
         ranSinceSeal.clear();
     }
@@ -232,7 +276,9 @@ final class Ledger {
         }
         String command = own.command() + " at index " + own.index();
         if (own.isUnreadable()) {
-            differs(index, command + " was accepted by its leader");
+            differs(
+                    index,
+                    command + (leaders == Marker.Receipt.NONE ? " may have" : " has") + " succeeded for its caller");
         } else if (leaders == Marker.Receipt.REFUSED) {
             differs(index, command + " failed for its caller, but succeeds here");
         } else if (own.outcome() == Marker.Receipt.REFUSED) {
@@ -254,6 +300,7 @@ final class Ledger {
 
     synchronized void compare(Marker.Checksums leaders, long index) {
         sealedIndex = Math.max(sealedIndex, leaders.sealIndex());
+        awaitedSealIndex = 0;
         if (leaders.sealIndex() != seal.index || contradictedIndex != 0) {
             return;
         }
@@ -280,7 +327,11 @@ final class Ledger {
     }
 
     /** Notes a fact that shows at an index. */
-    synchronized void differs(long index, String fact) {
+    private synchronized void differs(long index, String fact) {
+        if (original != null) {
+            original.differs(index, fact + " when an undo runs it again");
+            return;
+        }
         if (index <= settings.acceptedIndex()) {
             if (!hasAccepted) {
                 logger.warn("{} accepts that {}, as acceptChangedOutcomes allows", settings.name(), fact);
@@ -294,6 +345,7 @@ final class Ledger {
             logger.error("{} differs from the leader: {}", settings.name(), fact);
         }
         contradictedIndex = contradictedIndex == 0 ? index : contradictedIndex;
+        lastFact = fact;
         suspicion = Optional.of(new Divergence(
                 fact + ". Its code has changed, or is not deterministic. It takes the state of any leader that agrees"
                         + " with the log. If no member does, start one with the former build; or, to keep what this"

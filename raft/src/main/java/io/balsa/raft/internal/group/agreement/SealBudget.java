@@ -9,6 +9,9 @@ public final class SealBudget {
     /** The smallest snapshot still takes a block, an entry in its directory, and the markers in the log. */
     private static final long MIN_BYTES = 16 << 10;
 
+    /** Other hosts don't wait for this budget, so their seals must not postpone its own without end. */
+    private static final long MAX_CHARGED_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private boolean isUsed;
     private long freeNanos;
 
@@ -17,14 +20,18 @@ public final class SealBudget {
         return TimeUnit.MILLISECONDS.toNanos(Math.ceilDiv(Math.max(MIN_BYTES, snapshotBytes), BYTES_PER_MILLISECOND));
     }
 
-    /**
-     * Books a seal, and returns when it is its turn. A follower books the seals that it gets too, so that the groups
-     * which its host leads leave room for those.
-     */
+    /** Books a seal of a group that this host leads, and returns when it is its turn. */
     synchronized long book(long snapshotBytes, long nowNanos) {
         long turnNanos = isUsed && freeNanos - nowNanos > 0 ? freeNanos : nowNanos;
         isUsed = true;
         freeNanos = turnNanos + nanosFor(snapshotBytes);
         return turnNanos;
+    }
+
+    /** Counts a seal that another host has begun, so that the groups which this host leads leave room for it. */
+    synchronized void charge(long snapshotBytes, long nowNanos) {
+        if (!isUsed || freeNanos - nowNanos < MAX_CHARGED_NANOS) {
+            book(snapshotBytes, nowNanos);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.group.agreement;
 
 import io.balsa.raft.internal.client.Timer;
+import io.balsa.raft.internal.node.snapshots.SnapshotWriter;
 import io.balsa.raft.internal.state.sessions.SessionCommand;
 import io.balsa.raft.port.ClientResponse;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class Sealer {
     /** A state that takes longer to write is sealed only when it needs a snapshot anyway. */
     private static final long SLOW_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long FAILED_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int INTERVAL_PER_PAUSE = 100;
 
     /** For the seals that repaired members ask for, which must not stall the leader if they keep differing. */
@@ -84,8 +86,13 @@ final class Sealer {
         if (isRequested) {
             return Optional.of(Math.max(MIN_INTERVAL_NANOS, REQUEST_INTERVAL_PER_PAUSE * pauseNanos) - elapsedNanos);
         }
+        SnapshotWriter writer = parts.node().snapshotWriter();
+        if (writer.hasFailed()) {
+            // A seal would confirm nothing. No event says that a later snapshot has succeeded.
+            return Optional.of(FAILED_RECHECK_NANOS);
+        }
         if (pauseNanos > SLOW_PAUSE_NANOS) {
-            return parts.node().snapshotWriter().retention().isNearlyDue() ? Optional.of(0L) : Optional.empty();
+            return writer.retention().isNearlyDue() ? Optional.of(MIN_INTERVAL_NANOS - elapsedNanos) : Optional.empty();
         }
         long bytes = parts.snapshotBytes();
         long intervalNanos =

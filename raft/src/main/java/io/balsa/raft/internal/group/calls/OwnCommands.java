@@ -44,10 +44,14 @@ final class OwnCommands implements RaftService {
         }
     }
 
-    /** A command outside the session comes from {@code RaftGroup.client()}, and has not been validated. */
+    /**
+     * A command outside the session comes from {@code RaftGroup.client()}, and has not been validated. One of the
+     * session 0 could pass for a marker of the leader.
+     */
     private RaftService serviceFor(List<ClientRequest.Propose> commands) {
         for (ClientRequest.Propose command : commands) {
-            if (!SessionCommand.isIn(command.command())) {
+            if (!SessionCommand.isIn(command.command())
+                    || SessionCommand.of(command.command()).session() == 0) {
                 return usual;
             }
         }

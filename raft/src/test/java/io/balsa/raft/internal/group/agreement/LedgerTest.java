@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LedgerTest {
     private static final int VERSION = 2;
@@ -54,7 +55,7 @@ class LedgerTest {
         "UNREADABLE, REFUSED, ''",
         "DONE, REFUSED, 'Add at index 5 failed for its caller, but succeeds here'",
         "REFUSED, DONE, 'Add at index 5 succeeded for its caller, but fails here'",
-        "UNREADABLE, DONE, 'Add at index 5 was accepted by its leader'"
+        "UNREADABLE, DONE, 'Add at index 5 has succeeded for its caller'"
     })
     void onlyWhetherACommandWasDoneMustMatch(Execution.Outcome own, Execution.Outcome leaders, String fact) {
         run(5, "Add", own, 1);
@@ -93,7 +94,7 @@ class LedgerTest {
 
         ledger.leads(true);
 
-        assertThat(problem()).startsWith("Add at index 5 was accepted by its leader");
+        assertThat(problem()).startsWith("Add at index 5 may have succeeded for its caller");
     }
 
     @Test
@@ -107,13 +108,31 @@ class LedgerTest {
 
         run(11, "Add", Execution.Outcome.DONE, 1);
         receive(11, Execution.Outcome.DONE, 1);
-        assertThat(ledger.divergence()).isPresent();
+        assertThat(problem()).contains("waits for a seal");
         assertThat(ledger.contradictedIndex()).isZero();
 
         // The leader's snapshot has failed, so the receipts suffice.
         seal(13, Map.of("a", 2L), VERSION, Map.of());
         assertThat(ledger.divergence()).isEmpty();
         assertThat(repairs).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUndoMustNotChangeTheOutcomeOfAnEarlierCommand(boolean hasReceipt) {
+        run(5, "Claim", Execution.Outcome.DONE, 1);
+        Marker.Receipt receipt = ledger.nextReceipt(100).orElseThrow();
+        Ledger replay = ledger.forReplay();
+        replay.ran(5, new Execution("Claim", Execution.Outcome.REFUSED, new byte[0]));
+
+        if (hasReceipt) {
+            ledger.compare(receipt, 6);
+            replay.compare(receipt, 6);
+        }
+        replay.endReplay(7);
+
+        assertThat(problem())
+                .startsWith("Claim at index 5 succeeded for its caller, but fails here when an undo runs it again");
     }
 
     @Test

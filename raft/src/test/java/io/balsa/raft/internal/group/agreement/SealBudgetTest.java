@@ -20,6 +20,16 @@ class SealBudgetTest {
     }
 
     @Test
+    void theSealsOfOtherHostsCountButRunUpNoEndlessDebt() {
+        budget.charge(256_000, 0);
+        assertThat(budget.book(256_000, 0)).isEqualTo(SECOND);
+
+        IntStream.range(0, 10_000).forEach(_ -> budget.charge(256_000, 0));
+
+        assertThat(budget.book(0, 0)).isEqualTo(300 * SECOND);
+    }
+
+    @Test
     void anEmptyStateIsNotFreeAndIdleTimeIsNotSavedUp() {
         budget.book(0, 0);
 

@@ -104,18 +104,6 @@ public final class ClassCodec extends MutableCodec {
         return members.hash(value, digest);
     }
 
-    /** The paths of the fields that are retired, or can lead to a retired field or component that a schema has. */
-    public List<String> fieldsWithRetiredMembers(Predicate<SchemaLine> schema) {
-        Predicate<StoredMember> isRetired = member -> member.isRetired() && schema.test(member.line());
-        Predicate<Codec> hasRetired = codec -> codec.members().stream().anyMatch(isRetired);
-        return members.all().stream()
-                .filter(field -> isRetired.test(field)
-                        || hasRetired.test(field.codec())
-                        || field.codec().reaches(it -> it.isIn(schema), hasRetired))
-                .map(StoredMember::path)
-                .toList();
-    }
-
     private void requireOwnClass(Object value) {
         if (value.getClass() != type) {
             throw UnfitValueException.ofSubclass(value, name());

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -32,6 +33,8 @@ public abstract class Codec {
     enum Content {
         MUTABLE_OBJECTS,
         OBJECTS_OF_CLASSES,
+        /** A field of a class, or a component of a record. */
+        MEMBERS,
         /** A collection whose comparator is the application's, and so may read any field. */
         OWN_ORDER
     }
@@ -113,7 +116,8 @@ public abstract class Codec {
     final boolean mayHold(Content content) {
         Boolean known = contents.get(content);
         if (known == null) {
-            known = is(content) || reaches(_ -> true, codec -> codec.is(content));
+            Predicate<Codec> test = codec -> content == Content.MEMBERS ? !codec.members().isEmpty() : codec.is(content);
+            known = test.test(this) || reaches(_ -> true, test);
             contents.put(content, known);
         }
         return known;
@@ -171,6 +175,17 @@ public abstract class Codec {
     /** Whether a type within this one passes a test. */
     final boolean reaches(Predicate<Component> follows, Predicate<Codec> test) {
         return closureOf(components(), follows).stream().anyMatch(it -> it.codec() != null && test.test(it.codec()));
+    }
+
+    /** This type and those within it, as far as a schema leads. */
+    final Stream<Codec> typesWithin(Predicate<SchemaLine> schema) {
+        Stream<Codec> inner = closureOf(components(), it -> it.isIn(schema)).stream().map(Component::codec);
+        return Stream.concat(Stream.of(this), inner.filter(Objects::nonNull)).distinct();
+    }
+
+    /** The members of those types that the schema has. */
+    final Stream<StoredMember> membersWithin(Predicate<SchemaLine> schema) {
+        return typesWithin(schema).flatMap(type -> type.members().stream()).filter(it -> schema.test(it.line()));
     }
 
     /** Whether this type, or one within it, has such a line. */

@@ -29,6 +29,10 @@ public final class ContentDigest {
     static final int LARGE_BYTES = 256;
 
     private static final int ROUNDS = 3;
+
+    /** A repeated value that holds fewer others is walked again for its {@link LineSums}, which saves their heap. */
+    private static final int VALUES_PER_KEPT_SUMS = 64;
+
     private static final int VALUES_PER_PROGRESS = 1 << 14;
     private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
     private static final long OF_NULL = 0x5851_F42D_4C95_7F2DL;
@@ -50,7 +54,8 @@ public final class ContentDigest {
     private record LargeHash(long hash, int round) {}
 
     /** What is known about the values of one type. */
-    private record Values(boolean areLinked, IdentityHashMap<Object, LargeHash> large) {}
+    private record Values(
+            boolean areLinked, IdentityHashMap<Object, LargeHash> large, IdentityHashMap<Object, LineSums> sums) {}
 
     final Predicate<SchemaLine> schema;
 
@@ -61,6 +66,16 @@ public final class ContentDigest {
     final ViewOpener opener = new ViewOpener();
     private Runnable onProgress = () -> {};
     private boolean checksKeys;
+
+    /** Those of the trees below the state's root. They leave out the linked objects, which have no place in a tree. */
+    private final LineSums lines = new LineSums();
+
+    /** Takes the hashes of members during the first walk of a state; otherwise null. */
+    private LineSums summing;
+
+    /** Whether a value is walked again only for its sums. */
+    private boolean isRepeating;
+
     private int round;
     private int depth;
     private long values;
@@ -85,6 +100,7 @@ public final class ContentDigest {
             Object state, ClassCodec codec, Predicate<SchemaLine> schema, Runnable onProgress) {
         ContentDigest digest = new ContentDigest(schema);
         digest.onProgress = onProgress;
+        digest.summing = digest.lines;
         return digest.settle(state, codec).summaryOf(state, codec);
     }
 
@@ -96,12 +112,14 @@ public final class ContentDigest {
     public static ContentDigest checking(Object state, ClassCodec codec, Predicate<SchemaLine> schema) {
         ContentDigest digest = new ContentDigest(schema);
         digest.checksKeys = true;
+        digest.summing = digest.lines;
         return digest.settle(state, codec);
     }
 
     /** Gives their hashes to the linked objects that a value leads to. */
     ContentDigest settle(Object root, Codec codec) {
         of(root, codec);
+        summing = null;
         for (; round < ROUNDS; round++) {
             // The first round finds further objects as it goes.
             var next = LongStream.builder();
@@ -128,7 +146,20 @@ public final class ContentDigest {
         for (int i = 0; i < hashes.length; i++) {
             ofSet = i > 0 && hashes[i] == hashes[i - 1] ? ofSet : mix(ofSet, hashes[i]);
         }
-        return new StateDigest(fields, ofSet);
+        Map<String, Long> nested = new HashMap<>();
+        codec.membersWithin(schema)
+                .filter(member -> !fields.containsKey(member.path()))
+                .forEach(member -> nested.merge(member.path(), lines.of(member.line()), Long::sum));
+        return new StateDigest(fields, nested, ofSet);
+    }
+
+    /** Like {@link #of}, for the value of a member. */
+    long ofMember(Object owner, StoredMember member) {
+        long hash = of(member.in(owner), member.codec());
+        if (summing != null) {
+            summing.add(member.line(), hash);
+        }
+        return hash;
     }
 
     long of(Object value, Codec codec) {
@@ -143,7 +174,7 @@ public final class ContentDigest {
             return codec.hash(value, this);
         }
         Values known = valuesOf(codec);
-        return known.areLinked() ? ofLinked(value, codec) : ofTree(value, codec, known.large());
+        return known.areLinked() ? ofLinked(value, codec) : ofTree(value, codec, known);
     }
 
     /** Like {@link #of}, but it looks into a linked object too. So it tells such objects apart before they settle. */
@@ -161,7 +192,7 @@ public final class ContentDigest {
         Values known = byCodec.get(codec);
         if (known == null) {
             known = new Values(
-                    codec instanceof MutableCodec mutable && mutable.isLinked(schema), new IdentityHashMap<>());
+                    codec instanceof MutableCodec mutable && mutable.isLinked(schema), new IdentityHashMap<>(), new IdentityHashMap<>(0));
             byCodec.put(codec, known);
         }
         return known;
@@ -180,11 +211,15 @@ public final class ContentDigest {
         return object.hash;
     }
 
-    private long ofTree(Object value, Codec codec, IdentityHashMap<Object, LargeHash> large) {
+    private long ofTree(Object value, Codec codec, Values ofType) {
+        IdentityHashMap<Object, LargeHash> large = ofType.large();
         LargeHash known = large.isEmpty() ? null : large.get(value);
         if (known != null && (known.round() == ANY_ROUND || known.round() == round)) {
             linkedUses += known.round() == ANY_ROUND ? 0 : 1;
             noteRepetition(value, codec);
+            if (summing != null && codec.mayHold(Codec.Content.MEMBERS)) {
+                summing.add(sumsOf(value, codec, ofType.sums()));
+            }
             return known.hash();
         }
         // The writer has the exact limit. This one only protects the stack.
@@ -203,9 +238,35 @@ public final class ContentDigest {
         return hash;
     }
 
+    /** What a large value adds to the sums each time that it is held. */
+    private LineSums sumsOf(Object value, Codec codec, IdentityHashMap<Object, LineSums> kept) {
+        LineSums sums = kept.get(value);
+        if (sums != null) {
+            return sums;
+        }
+        LineSums outer = summing;
+        boolean wasRepeating = isRepeating;
+        int outerDepth = depth;
+        long heapBefore = heapBytes;
+        long valuesBefore = values;
+        sums = new LineSums();
+        summing = sums;
+        isRepeating = true;
+        depth = 0;
+        codec.hash(value, this);
+        summing = outer;
+        isRepeating = wasRepeating;
+        depth = outerDepth;
+        heapBytes = heapBefore;
+        if (values - valuesBefore >= VALUES_PER_KEPT_SUMS) {
+            kept.put(value, sums);
+        }
+        return sums;
+    }
+
     /** Only the first round follows each reference exactly once. */
     private void noteRepetition(Object value, Codec codec) {
-        if (round == 0 && !codec.isMutable(value)) {
+        if (round == 0 && !isRepeating && !codec.isMutable(value)) {
             shared.add(value);
         }
     }
@@ -216,7 +277,7 @@ public final class ContentDigest {
     }
 
     boolean checksKeys() {
-        return checksKeys && round == 0;
+        return checksKeys && round == 0 && !isRepeating;
     }
 
     /** Adds a number to a hash, with the finalizer of SplitMix64. */

@@ -85,7 +85,7 @@ final class MemberList {
         for (StoredMember member : all) {
             try {
                 if (digest.schema.test(member.line())) {
-                    hash = ContentDigest.mix(hash, digest.of(member.in(value), member.codec()));
+                    hash = ContentDigest.mix(hash, digest.ofMember(value, member));
                 }
             } catch (UnfitValueException unfit) {
                 throw unfit.in(member.path());

@@ -9,6 +9,7 @@ import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.base.UnfitValueException;
 import io.balsa.typed.internal.codec.ContentDigest;
 import io.balsa.typed.internal.codec.MessageReader;
+import io.balsa.typed.internal.codec.RetiredMembers;
 import io.balsa.typed.internal.codec.SchemaLine;
 import io.balsa.typed.internal.codec.SnapshotReader;
 import io.balsa.typed.internal.codec.SnapshotWriter;
@@ -166,12 +167,13 @@ final class TypedSnapshot {
 
     /**
      * The parts of a digest on which all builds must agree. Another build may still write to what this one has retired,
-     * so a field that holds any of that is left out until the group has dropped it.
+     * so what depends on that is left out until the group has dropped it.
      */
     static Map<String, Long> checksums(BuildSchema<?> build, SchemaProgress progress, StateDigest digest) {
         GroupSchema schema = progress.schema();
         Map<String, Long> parts = new HashMap<>(digest.fields());
-        if (!parts.keySet().removeAll(build.state().fieldsWithRetiredMembers(schema))) {
+        parts.putAll(digest.nested());
+        if (!parts.keySet().removeAll(RetiredMembers.pathsAffectedIn(build.state(), schema))) {
             parts.put("objects that refer to each other", digest.linked());
         }
         parts.put("the schema", schema.fingerprint());

@@ -308,6 +308,7 @@ final class Ledger {
         List<String> different = leaders.parts().entrySet().stream()
                 .filter(part -> !part.getValue().equals(own.getOrDefault(part.getKey(), part.getValue())))
                 .map(Map.Entry::getKey)
+                .limit(MAX_NAMES)
                 .toList();
         if (!different.isEmpty()) {
             Set<String> causes = withOtherResults.isEmpty() ? ranBeforeSeal : withOtherResults;

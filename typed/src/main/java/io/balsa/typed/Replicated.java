@@ -1,8 +1,8 @@
 package io.balsa.typed;
 
 import io.balsa.raft.RaftGroup;
+import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.typed.internal.member.TypedLayer;
 import io.balsa.typed.internal.state.CallFormat;
@@ -14,12 +14,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One member of a group with a typed state; see {@link Schema#start(RaftGroup.Builder)}. Its commands take effect once
- * and in the order of their calls, or not at all. Thread-safe.
+ * One member of a group with a typed state; see {@link Schema#start(RaftGroup.Builder)}. Thread-safe.
  *
  * @param <S> the class of the state
  */
-public final class Replicated<S> implements AutoCloseable {
+public final class Replicated<S> implements StateHandle<S> {
     private final RaftGroup<S> group;
     private final TypedLayer<?> layer;
     private final CallFormat format;
@@ -30,35 +29,22 @@ public final class Replicated<S> implements AutoCloseable {
         this.format = layer.build().format();
     }
 
-    /** Applies a command with the request timeout; see {@link #call(Command, Duration)}. */
+    @Override
     public <R> R call(Command<? super S, R> command) {
         return format.result(command, group.call(encode(command)));
     }
 
-    /**
-     * Applies a command on all members, and returns its result. Like {@link RaftGroup#call(byte[], Duration)}, it waits
-     * for a leader and for capacity, and can be interrupted.
-     *
-     * @throws RejectedException if the command has thrown one
-     * @throws CommandUndoneException if it has thrown anything else
-     * @throws NotAppliedException if it was not applied and never will be, for example since it uses something that
-     *     the group has not adopted yet
-     * @throws OutcomeUnknownException if it may have been applied
-     * @throws IllegalArgumentException if it is not in the schema, or one of its values can't be encoded
-     */
+    @Override
     public <R> R call(Command<? super S, R> command, Duration timeout) {
         return format.result(command, group.call(encode(command), timeout));
     }
 
-    /** Proposes a command with the request timeout; see {@link #propose(Command, Duration)}. */
+    @Override
     public <R> CompletableFuture<R> propose(Command<? super S, R> command) {
         return format.resultOf(command, group.propose(encode(command)));
     }
 
-    /**
-     * Like {@link #call(Command, Duration)}, but does not block; see {@link RaftGroup#propose(byte[], Duration)}. The
-     * future fails with the same exceptions, except that an {@link IllegalArgumentException} is thrown at once.
-     */
+    @Override
     public <R> CompletableFuture<R> propose(Command<? super S, R> command, Duration timeout) {
         return format.resultOf(command, group.propose(encode(command), timeout));
     }
@@ -78,20 +64,57 @@ public final class Replicated<S> implements AutoCloseable {
         return format.encode(command, layer.adopted());
     }
 
+    @Override
+    public <R> R ask(Query<? super S, R> query) {
+        return format.result(query, group.readShared(responder(query)));
+    }
+
+    @Override
+    public <R> R ask(ReadConsistency consistency, Duration timeout, Query<? super S, R> query) {
+        return format.result(query, group.readShared(consistency, timeout, responder(query)));
+    }
+
+    @Override
+    public <R> CompletableFuture<R> query(Query<? super S, R> query) {
+        return format.resultOf(query, group.read(responder(query)));
+    }
+
+    @Override
+    public <R> CompletableFuture<R> query(ReadConsistency consistency, Duration timeout, Query<? super S, R> query) {
+        return format.resultOf(query, group.read(consistency, timeout, responder(query)));
+    }
+
+    /** The query takes the way of a client's, so that both get the same copies and the same exceptions. */
+    private Function<S, byte[]> responder(Query<? super S, ?> query) {
+        byte[] bytes = format.encode(query);
+        return state -> {
+            try {
+                return layer.respond(bytes, state);
+            } catch (RuntimeException failure) {
+                var rejection = new MalformedRequestException("the state rejected the query: " + failure);
+                rejection.addSuppressed(failure);
+                throw rejection;
+            }
+        };
+    }
+
     /** Reads the latest state; see {@link #read(ReadConsistency, Function)}. */
     public <R> R read(Function<? super S, ? extends R> query) {
-        return group.readShared(query);
+        return read(ReadConsistency.LINEARIZABLE, query);
     }
 
     /**
      * Runs a function on this member's state, on the calling thread, as {@link RaftGroup#readShared(ReadConsistency,
      * Duration, Function)} does. It runs beside other reads, and never beside a command. So it must be quick, write
-     * nothing, and return values or copies. For a future, use {@code group().read}.
+     * nothing, and return values or copies.
+     *
+     * <p>If it returns the very object of one of the state's fields, the caller gets a deep copy of that. For any other
+     * part of the state, use {@link #ask(Query)}.
      *
      * @throws NotAppliedException if the read was not served within the request timeout, or the thread is interrupted
      */
     public <R> R read(ReadConsistency consistency, Function<? super S, ? extends R> query) {
-        return group.readShared(consistency, query);
+        return group.readShared(consistency, state -> layer.build().detach(query.apply(state), state));
     }
 
     /**

@@ -46,6 +46,11 @@ public final class TypedLayer<S> implements StateLayer {
         return new TypedState<>(build, this::progressed);
     }
 
+    /** Runs an encoded query on the application's object, while the caller holds that for reading. */
+    public byte[] respond(byte[] query, Object state) {
+        return build.format().respondToQuery(query, state, progress.defaults());
+    }
+
     @Override
     public int digestVersion() {
         return 2;

@@ -9,6 +9,7 @@ import io.balsa.typed.internal.base.UnfitValueException;
 import io.balsa.typed.internal.codec.ClassCodec;
 import io.balsa.typed.internal.codec.Codec;
 import io.balsa.typed.internal.codec.Codec.Component;
+import io.balsa.typed.internal.codec.FieldCopies;
 import io.balsa.typed.internal.codec.OrderLines;
 import io.balsa.typed.internal.codec.RecordCodec;
 import io.balsa.typed.internal.codec.SchemaLine;
@@ -40,6 +41,7 @@ public final class BuildSchema<S> {
     private final ClassCodec state;
     private final List<CallType> calls;
     private final CallFormat format;
+    private final FieldCopies copies;
     private final List<MigrationType> migrations;
 
     /** The state gets the time once the group has this line, so that all members begin at the same entry. */
@@ -77,6 +79,7 @@ public final class BuildSchema<S> {
         migrations = types.migrations();
         objections = types.objections();
         format = new CallFormat(calls);
+        copies = new FieldCopies(state, newState);
         timed = walk.line(state.name() + " is timed");
         sent = Codec.closureOf(
                 calls.stream().map(it -> new Component(null, it.codec(), false)).toList(), _ -> true);
@@ -159,6 +162,11 @@ public final class BuildSchema<S> {
 
     public S newState() {
         return newState.get();
+    }
+
+    /** See {@link FieldCopies#detach}. */
+    public <R> R detach(R value, Object live) {
+        return copies.detach(value, live);
     }
 
     public Class<?> stateType() {

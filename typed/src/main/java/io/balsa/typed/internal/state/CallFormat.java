@@ -4,6 +4,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.internal.client.Futures;
 import io.balsa.typed.CommandUndoneException;
+import io.balsa.typed.Query;
 import io.balsa.typed.RejectedException;
 import io.balsa.typed.internal.base.MessageStreams;
 import io.balsa.typed.internal.base.NotInSchemaException;
@@ -179,6 +180,19 @@ public final class CallFormat {
         } catch (RuntimeException unfit) {
             return response(RESULT_UNFIT, unfit.getMessage());
         }
+    }
+
+    /** Decodes a query, runs it on a state of this schema, and encodes its result. */
+    @SuppressWarnings("unchecked") // The schema has only queries for that state.
+    public byte[] respondToQuery(byte[] bytes, Object state, Map<String, byte[]> defaults) {
+        Query<Object, ?> query;
+        try {
+            query = (Query<Object, ?>) decodeQuery(bytes, defaults);
+        } catch (NotInSchemaException unknown) {
+            throw new IllegalArgumentException(
+                    "this member's build has no query with " + unknown.getMessage(), unknown);
+        }
+        return respond(bytes, query, () -> query.read(state));
     }
 
     /** Whether a response of {@link #respond} is no rejection. Its outcome is its third byte. */

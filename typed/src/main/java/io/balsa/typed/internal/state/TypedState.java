@@ -9,7 +9,6 @@ import io.balsa.raft.internal.group.layer.StateLayerException;
 import io.balsa.raft.internal.group.layer.WrittenSnapshot;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.typed.Command;
-import io.balsa.typed.Query;
 import io.balsa.typed.Timed;
 import io.balsa.typed.internal.base.NotInSchemaException;
 import io.balsa.typed.internal.base.UnfitValueException;
@@ -176,16 +175,8 @@ public final class TypedState<S> implements LayeredState {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The schema has only queries for this state.
     public byte[] query(byte[] bytes) {
-        Query<? super S, ?> query;
-        try {
-            query = (Query<? super S, ?>) build.format().decodeQuery(bytes, progress.defaults());
-        } catch (NotInSchemaException unknown) {
-            throw new IllegalArgumentException(
-                    "this member's build has no query with " + unknown.getMessage(), unknown);
-        }
-        return build.format().respond(bytes, query, () -> query.read(value));
+        return build.format().respondToQuery(bytes, value, progress.defaults());
     }
 
     /** Plans the next adoption. That may change the state and undo it, so nothing else may read it meanwhile. */

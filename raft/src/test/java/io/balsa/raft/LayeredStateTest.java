@@ -278,7 +278,8 @@ class LayeredStateTest extends GroupFixture {
                 send(group, 1);
                 group.snapshotNow().join();
                 send(group, 1);
-                IO.println("tried " + layer.tried.getFirst() + ", counted " + countOf(group) + ", found " + findingsOf(group));
+                IO.println("tried " + layer.tried.getFirst() + ", counted " + countOf(group) + ", found "
+                        + findingsOf(group));
                 layer.trial = (_, _) -> {};
             }
         }

@@ -2,7 +2,6 @@ package io.balsa.raft;
 
 import static org.awaitility.Awaitility.await;
 
-
 /** Waits for the seals of a layered state, in the tests of any module. */
 public final class Seals {
     private Seals() {}

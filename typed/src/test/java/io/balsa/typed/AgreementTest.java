@@ -166,7 +166,8 @@ class AgreementTest {
     @ParameterizedTest
     @EnumSource(names = {"CLOCK", "TRANSIENT"})
     void soDoesOneWhoseCommandIsNotDeterministic(Odd.Kind kind) {
-        Replicated<Accounts> leader = pair(Build.FIRST.schema(), Build.FIRST.schema()).getFirst();
+        Replicated<Accounts> leader =
+                pair(Build.FIRST.schema(), Build.FIRST.schema()).getFirst();
         leader.call(new Odd(Odd.Kind.TRANSIENT));
         Seals.awaitSeal(leader.group(), members.running().getLast().group());
         Replicated<Accounts> learner = restartLearner(Build.FIRST.schema());
@@ -199,7 +200,8 @@ class AgreementTest {
         });
         members.close();
         List<Replicated<Accounts>> all = IntStream.rangeClosed(1, size)
-                .mapToObj(i -> members.start(i, Build.FIRST.schema(), members.builder(i).withoutSnapshotOnClose()))
+                .mapToObj(i -> members.start(
+                        i, Build.FIRST.schema(), members.builder(i).withoutSnapshotOnClose()))
                 .toList();
         all.getFirst().call(new Deposit("ann", 500), TestTimeouts.DEFAULT);
         // A leader that closes logs its last receipts.
@@ -239,7 +241,10 @@ class AgreementTest {
             assertThatThrownBy(() -> member.read(Accounts::copy))
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContainingAll(
-                            "Deposit at index", "succeeded for its caller", "the former build", "acceptChangedOutcomes(");
+                            "Deposit at index",
+                            "succeeded for its caller",
+                            "the former build",
+                            "acceptChangedOutcomes(");
             assertThatThrownBy(() -> member.group().awaitReady(Duration.ZERO)).hasMessageContaining("Deposit at index");
         }
         assertThatThrownBy(() -> all.getFirst().call(new Deposit("bob", 1), Duration.ofSeconds(1)))
@@ -273,14 +278,19 @@ class AgreementTest {
     void aSoleMemberHaltsAndKeepsBothWaysOut(Build build) {
         crashAfterALargeDeposit(1);
 
-        Throwable cause = members.start(1, build.schema()).group().halted().handle((_, failure) -> failure).join();
+        Throwable cause = members.start(1, build.schema())
+                .group()
+                .halted()
+                .handle((_, failure) -> failure)
+                .join();
 
         assertThat(cause).hasMessageContainingAll("it contradicts its log", "the former build");
         assertThat(members.start(1, Build.FIRST.schema(), members.builder(1).withoutSnapshotOnClose())
                         .read(Accounts::copy))
                 .containsEntry("ann", 500L);
         RaftGroup.Builder<?> accepting = members.builder(1).acceptChangedOutcomes(indexToAccept(cause.getMessage()));
-        assertThat(members.start(1, build.schema(), accepting).read(Accounts::copy)).isEmpty();
+        assertThat(members.start(1, build.schema(), accepting).read(Accounts::copy))
+                .isEmpty();
     }
 
     @Test
@@ -295,7 +305,9 @@ class AgreementTest {
 
             @Override
             public void stopped() {
-                both.getFirst().proposeAsLeader(token.join(), new Credit("ann", 50)).join();
+                both.getFirst()
+                        .proposeAsLeader(token.join(), new Credit("ann", 50))
+                        .join();
             }
         });
         token.join();

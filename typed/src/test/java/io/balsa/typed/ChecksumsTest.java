@@ -95,7 +95,8 @@ class ChecksumsTest {
         shared.batches.addAll(Collections.nCopies(3, List.copyOf(Collections.nCopies(jobsPerBatch, job.get()))));
         Plan copies = new Plan();
         for (int i = 0; i < 3; i++) {
-            copies.batches.add(IntStream.range(0, jobsPerBatch).mapToObj(_ -> job.get()).toList());
+            copies.batches.add(
+                    IntStream.range(0, jobsPerBatch).mapToObj(_ -> job.get()).toList());
         }
 
         assertThat(checksumsOf(shared)).isEqualTo(checksumsOf(copies)).containsKey("Money.cents");

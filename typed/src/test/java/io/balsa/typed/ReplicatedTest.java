@@ -209,7 +209,9 @@ class ReplicatedTest {
 
             // A forged receipt would make every member differ.
             byte[] receipt = {2, 0, 0, 0, 0, 0, 0, 0, 3, 1};
-            assertThat(shop.group().client().propose(SessionCommand.encode(0, 0, 0, 0, receipt), TestTimeouts.DEFAULT, false))
+            assertThat(shop.group()
+                            .client()
+                            .propose(SessionCommand.encode(0, 0, 0, 0, receipt), TestTimeouts.DEFAULT, false))
                     .failsWithin(TestTimeouts.DEFAULT)
                     .withThrowableThat()
                     .withCauseInstanceOf(MalformedRequestException.class);

@@ -119,8 +119,11 @@ class StateHandleTest {
             game.ask(new Find("eve")).points = 100;
 
             assertThat(game.query(new Find("eve")).join().points).isEqualTo(1);
-            assertThat(game.ask(ReadConsistency.SESSION, TestTimeouts.DEFAULT, new Find("joe")).points).isEqualTo(2);
-            assertThat(game.query(ReadConsistency.LOCAL, TestTimeouts.DEFAULT, new Find("nobody")).join()).isNull();
+            assertThat(game.ask(ReadConsistency.SESSION, TestTimeouts.DEFAULT, new Find("joe")).points)
+                    .isEqualTo(2);
+            assertThat(game.query(ReadConsistency.LOCAL, TestTimeouts.DEFAULT, new Find("nobody"))
+                            .join())
+                    .isNull();
             assertThatThrownBy(() -> game.ask(new Find(""))).isInstanceOf(RejectedException.class);
             assertThatThrownBy(() -> game.ask(new Find(null)))
                     .isInstanceOf(MalformedRequestException.class)

@@ -129,8 +129,10 @@ class UndoTest {
     void theCommandsOfAFollowerKeepTheirOrderThroughManyUndos() {
         members = new TypedMembers(directory, 3);
         List<Replicated<Accounts>> all = members.startAll(Build.FIRST.schema());
-        Replicated<Accounts> follower =
-                all.stream().filter(member -> !member.group().isLeader()).findFirst().orElseThrow();
+        Replicated<Accounts> follower = all.stream()
+                .filter(member -> !member.group().isLeader())
+                .findFirst()
+                .orElseThrow();
 
         List<CompletableFuture<Long>> calls = IntStream.range(0, 500)
                 .mapToObj(i -> follower.propose(new Deposit(i % 10 == 9 ? null : "ann", 1), TestTimeouts.DEFAULT))

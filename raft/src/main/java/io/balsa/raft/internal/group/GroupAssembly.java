@@ -275,12 +275,7 @@ public final class GroupAssembly<M> {
         agreement.ifPresent(present -> parts.keep("last seal", () -> sealBeforeClose(present, node)));
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
-        GroupFacts facts = new GroupFacts(
-                group,
-                port.tls().context(),
-                parts,
-                port.monitor(),
-                machine.atomicState());
+        GroupFacts facts = new GroupFacts(group, port.tls().context(), parts, port.monitor(), machine.atomicState());
         return new RunningMember<>(
                 name,
                 node,

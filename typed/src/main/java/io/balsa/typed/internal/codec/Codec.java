@@ -116,7 +116,8 @@ public abstract class Codec {
     final boolean mayHold(Content content) {
         Boolean known = contents.get(content);
         if (known == null) {
-            Predicate<Codec> test = codec -> content == Content.MEMBERS ? !codec.members().isEmpty() : codec.is(content);
+            Predicate<Codec> test =
+                    codec -> content == Content.MEMBERS ? !codec.members().isEmpty() : codec.is(content);
             known = test.test(this) || reaches(_ -> true, test);
             contents.put(content, known);
         }
@@ -179,7 +180,8 @@ public abstract class Codec {
 
     /** This type and those within it, as far as a schema leads. */
     final Stream<Codec> typesWithin(Predicate<SchemaLine> schema) {
-        Stream<Codec> inner = closureOf(components(), it -> it.isIn(schema)).stream().map(Component::codec);
+        Stream<Codec> inner =
+                closureOf(components(), it -> it.isIn(schema)).stream().map(Component::codec);
         return Stream.concat(Stream.of(this), inner.filter(Objects::nonNull)).distinct();
     }
 

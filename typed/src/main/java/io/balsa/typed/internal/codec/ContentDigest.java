@@ -192,7 +192,9 @@ public final class ContentDigest {
         Values known = byCodec.get(codec);
         if (known == null) {
             known = new Values(
-                    codec instanceof MutableCodec mutable && mutable.isLinked(schema), new IdentityHashMap<>(), new IdentityHashMap<>(0));
+                    codec instanceof MutableCodec mutable && mutable.isLinked(schema),
+                    new IdentityHashMap<>(),
+                    new IdentityHashMap<>(0));
             byCodec.put(codec, known);
         }
         return known;

@@ -30,7 +30,9 @@ public final class RetiredMembers {
                 .forEach(member -> paths.add(member.path()));
         // The builds may also differ in how many objects they hold there.
         Stream.concat(
-                        state.membersWithin(schema).filter(StoredMember::isRetired).map(StoredMember::codec),
+                        state.membersWithin(schema)
+                                .filter(StoredMember::isRetired)
+                                .map(StoredMember::codec),
                         state.typesWithin(schema).filter(this::mayMergeKeys))
                 .flatMap(type -> type.membersWithin(schema))
                 .forEach(member -> paths.add(member.path()));

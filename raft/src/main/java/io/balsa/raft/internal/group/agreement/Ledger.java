@@ -163,7 +163,8 @@ final class Ledger {
         repairedIndex = index;
         awaitedSealIndex = 0;
         suspicion = suspicion.map(_ -> new Divergence(
-                lastFact + ". It has taken the leader's state since, and waits for a seal to confirm its later commands."
+                lastFact
+                        + ". It has taken the leader's state since, and waits for a seal to confirm its later commands."
                         + " If no member can lead, start one with the former build, or restart this one",
                 true,
                 true));

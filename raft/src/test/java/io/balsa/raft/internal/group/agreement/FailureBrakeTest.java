@@ -23,8 +23,8 @@ class FailureBrakeTest {
     private static final ClientResponse APPLIED = new ClientResponse.Applied(1, new byte[0]);
 
     private final FakeTimer timer = new FakeTimer();
-    private final FailureBrake brake =
-            new FailureBrake(timer, RaftOptions.builder().maxPendingProposals(1_000).build());
+    private final FailureBrake brake = new FailureBrake(
+            timer, RaftOptions.builder().maxPendingProposals(1_000).build());
     private final Queue<CompletableFuture<ClientResponse>> inLog = new ArrayDeque<>();
     private final List<Long> sequences = new ArrayList<>();
 
@@ -44,7 +44,8 @@ class FailureBrakeTest {
     }
 
     private void sendMany(int count) {
-        LongStream.rangeClosed(1, count).forEach(sequence -> assertThat(send(FAILING, sequence)).isNotDone());
+        LongStream.rangeClosed(1, count)
+                .forEach(sequence -> assertThat(send(FAILING, sequence)).isNotDone());
     }
 
     @Test

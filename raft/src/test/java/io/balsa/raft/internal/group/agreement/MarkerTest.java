@@ -38,7 +38,9 @@ class MarkerTest {
     @MethodSource("stored")
     void eachKeepsItsStoredFormat(Marker marker, String body) {
         assertThat(HexFormat.of().formatHex(marker.encode())).isEqualTo(ENVELOPE + body);
-        assertThat(read(marker.encode()).orElseThrow()).usingRecursiveComparison().isEqualTo(marker);
+        assertThat(read(marker.encode()).orElseThrow())
+                .usingRecursiveComparison()
+                .isEqualTo(marker);
     }
 
     @ParameterizedTest
@@ -49,7 +51,8 @@ class MarkerTest {
 
     @Test
     void theCommandOfASessionIsNone() {
-        assertThat(read(SessionCommand.encode(3, 1, 0, 0, new byte[] {Marker.SEAL}))).isEmpty();
+        assertThat(read(SessionCommand.encode(3, 1, 0, 0, new byte[] {Marker.SEAL})))
+                .isEmpty();
         assertThat(read(SessionCommand.open(0, 0))).isEmpty();
         assertThat(read(new byte[] {Marker.SEAL})).isEmpty();
     }
@@ -63,9 +66,9 @@ class MarkerTest {
             for (int at = 0; at < body.length; at++) {
                 body[at] = (byte) (random.nextBoolean() ? random.nextInt(4) : random.nextInt(256));
             }
-            read(SessionCommand.encode(0, 0, 0, 0, body))
-                    .ifPresent(marker -> assertThat(read(marker.encode()).orElseThrow().encode())
-                            .isEqualTo(marker.encode()));
+            read(SessionCommand.encode(0, 0, 0, 0, body)).ifPresent(marker -> assertThat(
+                            read(marker.encode()).orElseThrow().encode())
+                    .isEqualTo(marker.encode()));
         }
     }
 }

@@ -14,7 +14,9 @@ class SealBudgetTest {
 
     @Test
     void theGroupsOfAHostTakeTurnsAtItsRate() {
-        List<Long> turns = IntStream.range(0, 4).mapToObj(_ -> budget.book(512_000, -SECOND) / 1_000_000).toList();
+        List<Long> turns = IntStream.range(0, 4)
+                .mapToObj(_ -> budget.book(512_000, -SECOND) / 1_000_000)
+                .toList();
 
         assertThat(turns).containsExactly(-1_000L, 1_000L, 3_000L, 5_000L);
     }

@@ -142,7 +142,8 @@ final class AgreeingMember extends IdMachine implements EmbeddingMachine, Timer,
         cluster = host.cluster();
         build = deployed.apply(host);
         process = host.process().orElseThrow();
-        random = cluster.world().random("member " + host + " at " + cluster.world().nowNanos());
+        random = cluster.world()
+                .random("member " + host + " at " + cluster.world().nowNanos());
         watch = checks.watch(host, this);
         AtomicState state = machine.atomicState().orElseThrow();
         agreement = Agreement.start(

@@ -51,7 +51,10 @@ final class JournalLayer implements StateLayer {
         }
 
         byte[] encode() {
-            return ByteBuffer.allocate(2 * Long.BYTES).putLong(index).putLong(hash).array();
+            return ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(index)
+                    .putLong(hash)
+                    .array();
         }
     }
 

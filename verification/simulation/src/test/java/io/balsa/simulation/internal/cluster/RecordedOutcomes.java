@@ -103,7 +103,8 @@ final class RecordedOutcomes {
     /** The latest fact that a state contradicts, of those that count and are recorded up to its index. */
     Optional<Fact> contradictedBy(JournalLayer.State state, Predicate<Fact> counts) {
         Journal earlier = state.journal;
-        for (List<Fact> ofIndex : facts.headMap(state.index, true).descendingMap().values()) {
+        for (List<Fact> ofIndex :
+                facts.headMap(state.index, true).descendingMap().values()) {
             for (Fact fact : ofIndex) {
                 earlier = earlier.asOf(fact.index());
                 if (fact.markerIndex() <= state.index && !fact.holdsFor(earlier) && counts.test(fact)) {

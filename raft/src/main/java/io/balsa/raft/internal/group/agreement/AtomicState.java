@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,7 +61,7 @@ public final class AtomicState {
     interface Listener {
         default void sealed() {}
 
-        /** @param session 0 for a command outside the sessions */
+        /** A command was undone. Its session is 0 if it has none. */
         default void undone(long session, String command, long restoreNanos) {}
     }
 
@@ -75,7 +76,7 @@ public final class AtomicState {
     private final NavigableMap<Long, Execution> failed = new TreeMap<>();
 
     private volatile Listener listener = new Listener() {};
-    private volatile long undoneCommands;
+    private final AtomicLong undoneCommands = new AtomicLong();
     private volatile long pauseNanos;
     private long lastPauseNanos;
 
@@ -140,7 +141,7 @@ public final class AtomicState {
 
     /** From any thread. */
     public long undoneCommands() {
-        return undoneCommands;
+        return undoneCommands.get();
     }
 
     /** Whether the leader's checksums of all changes so far are in the log. From any thread. */
@@ -336,7 +337,7 @@ public final class AtomicState {
         } catch (CommandThrewException thrown) {
             Execution execution = thrown.execution();
             failed.put(index, execution);
-            undoneCommands = undoneCommands + 1;
+            undoneCommands.incrementAndGet();
             logger.warn(
                     "{} undoes {} at index {}, which has thrown an exception",
                     settings.name(),

@@ -135,6 +135,9 @@ public final class SimulatedAgreement {
 
         heal();
         clients.heal();
+        if (seed % 4 == 2) {
+            crashAndDeploy();
+        }
         demandAgreement();
 
         // The group must also work again, once all members have the same build.
@@ -145,6 +148,14 @@ public final class SimulatedAgreement {
         areClientsIdle = false;
         await(() -> checks.acknowledgedCommands() > before + 10, "the group serves no client");
         demandAgreement();
+    }
+
+    /** Often leaves all members differing. The other deploys seldom do that for good, since the next one follows. */
+    private void crashAndDeploy() {
+        long before = checks.acknowledgedCommands();
+        world.run(world.nowNanos() + IDLE_NANOS, () -> checks.acknowledgedCommands() > before + 40);
+        Build build = checks.formerBuild() == Build.STRICTER_RULE ? Build.FIXED_BUG : Build.STRICTER_RULE;
+        cluster.nodes().forEach(server -> restart(server, build));
     }
 
     private Build anyBuild() {

@@ -50,6 +50,7 @@ public final class SimulatedAgreement {
             Fault.SHORT_REIGN,
             Fault.CLIENT_KILL);
 
+    private static final List<Build> BUILDS = List.of(Build.values());
     private static final long MILLI = 1_000_000;
     private static final long CHAOS_NANOS = 20_000 * MILLI;
     private static final long CALL_TIMEOUT_NANOS = 2_000 * MILLI;
@@ -159,7 +160,7 @@ public final class SimulatedAgreement {
     }
 
     private Build anyBuild() {
-        return hasOneBuild ? Build.FIRST : Build.values()[random.nextInt(Build.values().length)];
+        return hasOneBuild ? Build.FIRST : BUILDS.get(random.nextInt(BUILDS.size()));
     }
 
     private void deployLater() {

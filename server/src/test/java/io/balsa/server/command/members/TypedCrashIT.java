@@ -208,7 +208,8 @@ class TypedCrashIT {
     }
 
     private JarProcess start(String id, String build) {
-        JarProcess member = SourceProgram.start(directory, "this", JarProcess.jar().toString(), source, id, build, ports);
+        JarProcess member =
+                SourceProgram.start(directory, "this", JarProcess.jar().toString(), source, id, build, ports);
         processes.add(member);
         return member;
     }

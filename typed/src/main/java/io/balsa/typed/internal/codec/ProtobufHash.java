@@ -2,7 +2,6 @@ package io.balsa.typed.internal.codec;
 
 import com.google.protobuf.WireFormat;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,7 +23,9 @@ final class ProtobufHash {
 
     private static long of(ByteBuffer bytes, int depth) {
         if (depth > MAX_DEPTH || !isMessage(bytes.duplicate())) {
-            return ContentDigest.ofBytes(Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit()));
+            byte[] plain = new byte[bytes.remaining()];
+            bytes.get(plain);
+            return ContentDigest.ofBytes(plain);
         }
         Map<Long, Long> byTag = new HashMap<>();
         while (bytes.hasRemaining()) {

@@ -268,7 +268,7 @@ final class Ledger {
         hasUnconfirmed = !unconfirmed.isEmpty();
     }
 
-    private void confirm(Ran own, byte leaders, long index) {
+    private synchronized void confirm(Ran own, byte leaders, long index) {
         if (own.isUnreadable()) {
             unreadable = unreadable - 1;
         }

@@ -77,7 +77,7 @@ public final class SnapshotCopy implements AutoCloseable {
                 if (block == null) {
                     return;
                 }
-                writing.output().write(block.array(), 0, block.limit());
+                writing.output().write(block.array(), block.arrayOffset(), block.limit());
             }
         } catch (DamagedRecordException damage) {
             throw new IOException("the snapshot is damaged: " + damage.getMessage(), damage);

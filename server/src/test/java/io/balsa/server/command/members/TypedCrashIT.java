@@ -124,25 +124,12 @@ class TypedCrashIT {
     }
 
     @Test
-    void aCommandThatThrowsIsUndoneAlsoInTheReplayAfterACrash() throws IOException {
-        List<JarProcess> members = startWithRareSeals();
-        assertThat(ask(members.get(0), "deposit")).isEqualTo("500");
-        assertThat(ask(members.get(1), "broken")).contains("CommandUndoneException", "Broken", "a bug");
-        assertThat(ask(members.get(2), "deposit")).isEqualTo("1000");
-
-        members.forEach(JarProcess::kill);
-
-        for (JarProcess member : startAll("former")) {
-            assertThat(ask(member, "balance")).isEqualTo("1000");
-            assertThat(member.out() + member.err()).contains("undoes Broken").doesNotContain("differs");
-        }
-    }
-
-    @Test
-    void aStricterBuildRefusesAfterACrashUntilOneMemberRunsTheFormerOne() throws IOException {
+    void aCrashAndAStricterBuildNeitherLoseADepositNorReviveAnUndoneCommand() throws IOException {
         List<JarProcess> members = startWithRareSeals();
         JarProcess caller = members.getFirst();
-        assertThat(ask(caller, "deposit")).isEqualTo("500");
+        assertThat(ask(members.get(1), "deposit")).isEqualTo("500");
+        assertThat(ask(caller, "broken")).contains("CommandUndoneException", "Broken", "a bug");
+        assertThat(ask(members.get(2), "deposit")).isEqualTo("1000");
         // Receipts go along with later commands, so the first of a hundred have theirs.
         caller.type("0 load");
         caller.awaitLine("told 50000"::equals);
@@ -163,8 +150,10 @@ class TypedCrashIT {
         assertThat(ask(strict.getLast(), "try")).contains("Exception");
 
         strict.getFirst().kill();
-        String balance = ask(start("n1", "former"), "balance");
+        JarProcess former = start("n1", "former");
+        String balance = ask(former, "balance");
 
+        assertThat(former.out() + former.err()).contains("undoes Broken").doesNotContain("differs");
         // The crash may have cut off the answer to one deposit.
         assertThat(balance).isIn(Long.toString(told), Long.toString(told + 500));
         for (JarProcess repaired : strict.subList(1, 3)) {

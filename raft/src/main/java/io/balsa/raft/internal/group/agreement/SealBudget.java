@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 public final class SealBudget {
     private static final long BYTES_PER_MILLISECOND = 256;
 
-    /** The smallest snapshot still takes a block, an entry in its directory, and the markers in the log. */
-    private static final long MIN_BYTES = 16 << 10;
+    /** What a seal writes beside its state: the blocks of a new file and its directory, and the markers in the log. */
+    private static final long OVERHEAD_BYTES = 32 << 10;
 
     /** Other hosts don't wait for this budget, so their seals must not postpone its own without end. */
     private static final long MAX_CHARGED_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -17,7 +17,7 @@ public final class SealBudget {
 
     /** For how long the snapshot of one seal takes the whole budget. */
     static long nanosFor(long snapshotBytes) {
-        return TimeUnit.MILLISECONDS.toNanos(Math.ceilDiv(Math.max(MIN_BYTES, snapshotBytes), BYTES_PER_MILLISECOND));
+        return TimeUnit.MILLISECONDS.toNanos(Math.ceilDiv(OVERHEAD_BYTES + snapshotBytes, BYTES_PER_MILLISECOND));
     }
 
     /** Books a seal of a group that this host leads, and returns when it is its turn. */

@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -125,6 +126,11 @@ class SnapshotTrialsTest {
 
     private void check(SnapshotTrials trials, long index, long mebibytes, Reader reader) throws IOException {
         WrittenSnapshot written = new WrittenSnapshot() {
+            @Override
+            public Map<String, Long> checksums() {
+                return Map.of();
+            }
+
             @Override
             public long heapBytes() {
                 return mebibytes * MIB;

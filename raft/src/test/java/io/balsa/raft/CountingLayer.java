@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.group.layer.CommandThrewException;
 import io.balsa.raft.internal.group.layer.Execution;
 import io.balsa.raft.internal.group.layer.LayerMember;
 import io.balsa.raft.internal.group.layer.LayeredState;
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
  * trials go.
  */
 final class CountingLayer implements StateLayer {
+    /** The first byte of a command that throws after it has changed the count. */
+    static final byte THROWS = 99;
+
     /** The counts whose snapshots were read back. */
     final List<Long> tried = new CopyOnWriteArrayList<>();
 
@@ -94,6 +98,9 @@ final class CountingLayer implements StateLayer {
         @Override
         public Execution execute(byte[] command) {
             count.addAndGet(1 + command[0]);
+            if (command[0] == THROWS) {
+                throw new CommandThrewException("Count", new byte[0], new ArithmeticException("planted"));
+            }
             return new Execution("Count", Execution.Outcome.DONE, new byte[0]);
         }
 

@@ -1,6 +1,7 @@
 package io.balsa.server.command.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.internal.assembly.LocalPorts;
@@ -9,6 +10,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.testrules.TestTimeouts;
 import io.balsa.typed.Command;
+import io.balsa.typed.CommandUndoneException;
 import io.balsa.typed.Replicated;
 import io.balsa.typed.Schema;
 import java.io.IOException;
@@ -64,14 +66,7 @@ class TypedGroupIT {
             n3.call(new Add("eve", 1));
         }
 
-        Files.writeString(
-                directory.resolve("n1.yaml"),
-                """
-                cluster: {id: bank-2, key: cluster.key}
-                node: {id: n1, data_directory: bank-2/n1}
-                nodes: [{id: n1, address: 127.0.0.1, port: %s}]
-                """
-                        .formatted(ports.getFirst()));
+        describeNextGeneration();
         JarProcess.run(directory, "backup", "restore", "bank.backup", "--config=n1.yaml")
                 .succeeded();
 
@@ -81,6 +76,40 @@ class TypedGroupIT {
             assertThat(restored.call(new Add("ann", 500))).isEqualTo(1_000);
             assertThat(restored.pendingChanges()).isEmpty();
         }
+    }
+
+    @Test
+    void aLogWithACommandThatThrowsIsRecovered() throws IOException {
+        Cli.run("key", "create", key().toString()).succeeded();
+        try (Replicated<Accounts> bank = SCHEMA.start(member("bank", "n1", 1))) {
+            bank.call(new Add("ann", 500));
+        }
+        // No seal comes within the first second of a leadership, so these commands are usually only in the log.
+        try (Replicated<Accounts> bank = SCHEMA.start(member("bank", "n1", 1).withoutSnapshotOnClose())) {
+            assertThatThrownBy(() -> bank.call(new Add(null, 1))).isInstanceOf(CommandUndoneException.class);
+            bank.call(new Add("bob", 70));
+        }
+
+        describeNextGeneration();
+        JarProcess.run(directory, "recover", "--yes", "--from=bank/n1", "--config=n1.yaml")
+                .succeeded();
+
+        try (Replicated<Accounts> recovered = SCHEMA.start(member("bank-2", "n1", 1))) {
+            assertThatThrownBy(() -> recovered.call(new Add(null, 1))).isInstanceOf(CommandUndoneException.class);
+            Map<String, Long> cents = recovered.read(all -> all.cents);
+            assertThat(cents).isEqualTo(Map.of("ann", 500L, "bob", 70L));
+        }
+    }
+
+    private void describeNextGeneration() throws IOException {
+        Files.writeString(
+                directory.resolve("n1.yaml"),
+                """
+                cluster: {id: bank-2, key: cluster.key}
+                node: {id: n1, data_directory: bank-2/n1}
+                nodes: [{id: n1, address: 127.0.0.1, port: %s}]
+                """
+                        .formatted(ports.getFirst()));
     }
 
     @Test

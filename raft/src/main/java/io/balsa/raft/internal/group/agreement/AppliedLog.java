@@ -31,7 +31,8 @@ final class AppliedLog {
     void add(LogEntry entry) {
         tail.add(entry);
         bytesSinceTrim += entry.sizeInBytes();
-        if (bytesSinceTrim >= MAX_TAIL_BYTES) {
+        // A marker follows the last command, so an idle group keeps none of its commands here.
+        if (bytesSinceTrim >= MAX_TAIL_BYTES || Marker.hasEnvelope(entry)) {
             bytesSinceTrim = 0;
             trim();
         }

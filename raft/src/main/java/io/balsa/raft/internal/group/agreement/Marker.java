@@ -100,15 +100,19 @@ sealed interface Marker {
         return SessionCommand.encode(0, 0, 0, 0, body.toByteArray());
     }
 
+    /** Whether an entry has the envelope of a marker. */
+    static boolean hasEnvelope(LogEntry entry) {
+        return entry.type() == EntryType.COMMAND
+                && SessionCommand.isIn(entry.payload())
+                && SessionCommand.of(entry.payload()).equals(new SessionCommand(false, 0, 0, 0, 0));
+    }
+
     /** Empty for any other entry, also for a kind of marker that only a later version knows. */
     static Optional<Marker> in(LogEntry entry) {
-        byte[] payload = entry.payload();
-        if (entry.type() != EntryType.COMMAND
-                || !SessionCommand.isIn(payload)
-                || !SessionCommand.of(payload).equals(new SessionCommand(false, 0, 0, 0, 0))) {
+        if (!hasEnvelope(entry)) {
             return Optional.empty();
         }
-        var input = new DataInputStream(new ByteArrayInputStream(SessionCommand.applicationCommand(payload)));
+        var input = new DataInputStream(new ByteArrayInputStream(SessionCommand.applicationCommand(entry.payload())));
         try {
             return switch (input.read()) {
                 case SEAL -> Optional.of(new Seal());

@@ -299,6 +299,7 @@ class ArchitectureTest {
             ".layer",
             ".verify",
             ".trial",
+            ".agreement",
             ".adapter",
             ".settings",
             ".replica",

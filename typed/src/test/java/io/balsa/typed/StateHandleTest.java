@@ -47,7 +47,7 @@ class StateHandleTest {
     static final class Game {
         final Map<String, Player> players = new LinkedHashMap<>();
         final Map<String, Integer> byName = new TreeMap<>(Comparator.reverseOrder());
-        final Set<String> ranking = new TreeSet<>(Comparator.comparing(name -> -players.get(name).points));
+        final Set<String> ranking = new TreeSet<>(Comparator.comparingInt(name -> -players.get(name).points));
         Deque<String> turns = new ArrayDeque<>();
         Player best = new Player();
         Rounds rounds = new Rounds(new ArrayList<>());

@@ -50,7 +50,7 @@ record MigrationType(String name, SchemaLine line, Migration<?> instance, boolea
                     "a migration can't also be a Command or a Query, since no client may send it; use two records");
         }
         if (!type.isRecord() || type.getRecordComponents().length > 0) {
-            throw new UnfitValueException("a migration must be a record without components, since nobody passes it"
+            throw new UnfitValueException("a migration must be a record without components, since no caller gives it"
                     + " arguments" + TypeWalk.adviceForKotlin(type));
         }
         Class<?> target = TypeUse.of(type).as(Migration.class).argument(0).raw();

@@ -214,7 +214,7 @@ public final class AtomicState {
         wantsSnapshot = false;
     }
 
-    /** The snapshot of a restored group has commands, and each that throws begins its restore anew. */
+    /** The snapshot of a restored group has commands, and each that throws restarts its restore. */
     private void restoreAgain(SnapshotDescription snapshot) throws IOException {
         while (true) {
             if (replay == null) {
@@ -364,7 +364,7 @@ public final class AtomicState {
         }
     }
 
-    /** Makes the state anew, from the latest snapshot and the log up to an index. Returns the size of that log. */
+    /** Rebuilds the state from the latest snapshot and the log up to an index. Returns the size of that log. */
     private long rebuild(long lastIndex) {
         while (true) {
             Optional<SnapshotDescription> base = snapshots.latest();
